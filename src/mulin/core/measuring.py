@@ -37,38 +37,41 @@ VILLAGE = "village"
 TELL = {"month_kept": _("记下了上个月的四个距离"), "month_recounted": _("记录后来改过，上个月的数重数了一遍")}
 COLUMNS = [one.attname for one in Measured._meta.fields if one.name not in {"id", "counted_at"}]  # noqa: SLF001
 MOST_MONTHS = 12  # that are made up for after the machine was off
+Cases = list[tuple[Case, int]]  # each with how often it occurs
 
 
-def _summed(cases: Counter[Case], shape: Shape) -> dict[str, int | None]:
-    counted = {case: times for case, times in cases.items() if case.good is not None}
+def _summed(cases: Cases, shape: Shape) -> dict[str, int | None]:
+    counted = [(case, times) for case, times in cases if case.good is not None]
+    noted = [(case, times) for case, times in counted if case.noted]
     found: dict[str, int | None] = {
-        "n": sum(counted.values()),
-        "good": 0 if shape is Shape.MEDIAN else sum(times for case, times in counted.items() if case.good),
-        "silent": sum(times for case, times in cases.items() if case.silent),
-        "noted": sum(times for case, times in counted.items() if case.noted),
-        "noted_good": sum(times for case, times in counted.items() if case.noted and case.good),
-        "rushed": sum(times for case, times in counted.items() if case.rushed),
+        "n": sum(times for _case, times in counted),
+        "good": 0 if shape is Shape.MEDIAN else sum(times for case, times in counted if case.good),
+        "silent": sum(times for case, times in cases if case.silent),
+        "noted": sum(times for _case, times in noted),
+        "noted_good": sum(times for case, times in noted if case.good),
+        "rushed": sum(times for case, times in counted if case.rushed),
     }
+    each = (case for case, times in counted for _turn in range(times))
     if counted and shape is Shape.MEDIAN:
-        found["value"] = median_high(case.good or 0 for case in Counter(counted).elements())
+        found["value"] = median_high(case.good or 0 for case in each)
     elif counted and shape is Shape.ASKED:
-        weights, chosen, unseen = zip(
-            *((one.weight, bool(one.good), one.unseen) for one in Counter(counted).elements()), strict=True
-        )
+        weights, chosen, unseen = zip(*((one.weight, bool(one.good), one.unseen) for one in each), strict=True)
         share = sample.share(weights, chosen, unseen)
         found["value"] = (share.permille + 5) // 10
         found |= {"low": share.low // 10, "high": -(-share.high // 10)} if share.sure else {}
     return found
 
 
-def _by_place(cases: Iterable[Case], top: str, estates: dict[str, str]) -> dict[str, Counter[Case]]:
+def _by_place(cases: Iterable[Case], top: str, estates: dict[str, str]) -> dict[str, Cases]:
     """Each case stands under the sub-district, its community, its kind of estate, and its groups."""
-    found: dict[str, Counter[Case]] = defaultdict(Counter, {top: Counter()})
+    found: dict[str, Cases] = defaultdict(list, {top: []})
+    alike: dict[tuple[str, ...], Cases] = defaultdict(list)
     for case, times in Counter(cases).items():
-        home = community_path(case.path)
-        estate = estates.get(home) or estates.get("/".join(case.path.split("/")[:3]) + "/")
-        for place in {top, home, estate or top, *case.groups}:
-            found[place][case] += times
+        alike["/".join(case.path.split("/", 3)[:3]).rstrip("/") + "/", *case.groups].append((case, times))
+    for (compound, *groups), some in alike.items():
+        home = community_path(compound)
+        for place in {top, home, estates.get(home) or estates.get(compound) or top, *groups}:
+            found[place] += some
     return found
 
 
@@ -79,7 +82,7 @@ def count(month: date, top: str, between: Callable[[int], None] = lambda _done: 
     whole = Span(month, last_day(month))
     living = _by_place(taking_part.residents(whole), top, {})
     rows = [
-        Measured(month=month, key=RESIDENTS, place=place, first=month, last=whole.last, n=cases.total())
+        Measured(month=month, key=RESIDENTS, place=place, first=month, last=whole.last, n=sum(dict(cases).values()))
         for place, cases in living.items()
     ]
     for done, one in enumerate(definitions.holding(month), 1):
@@ -99,7 +102,7 @@ def count(month: date, top: str, between: Callable[[int], None] = lambda _done: 
 
 def _digest(rows: Iterable[Measured]) -> str:
     lines = sorted([str(getattr(row, name)) for name in COLUMNS] for row in rows)
-    return hashlib.sha256(canon.dumps(lines).encode()).hexdigest()
+    return hashlib.sha256(canon.write(lines).encode()).hexdigest()
 
 
 def _write(rows: Sequence[Measured], top: str, turn: int, now: datetime) -> None:

@@ -169,7 +169,7 @@ def rows(request: Request, key: str) -> HttpResponse:
     if not one.rows or told.count is None or told.withheld:
         raise Http404
     span = Span(told.count.first, told.count.last, place.path)
-    cases = [case for case in one.count(span) if case.path.startswith(place.path)]
+    cases = [case for case in Counter(one.count(span)).elements() if case.path.startswith(place.path)]
     if one.rows == "threads":
         shown = Paginator(cases, ROWS).get_page(number)
         context: dict[str, object] = {"page": shown, "rows": _threads(request, list(shown))}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from datetime import date, datetime, timedelta
 
@@ -84,14 +84,19 @@ def _walks(span: Span) -> Iterator[Case]:
     return (Case(path, max(1, -(-walk // 60))) for _person, path, walk in _pairs(span))
 
 
-def _contacts(span: Span) -> Iterator[Case]:
-    kept = near.kept_word(span.end)
+def _contacts(span: Span) -> Counter[Case]:
+    kept, found = near.kept_word(span.end), Counter[Case]()
     rows = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
     named = [(path, kept.get(pk)) for pk, path in rows.values_list("pk", "place_path")]
     swift, slow, unasked = (tuple(path for path, was in named if was is how) for how in (True, False, None))
-    for door, building in doors(span):
-        good = door.startswith(swift)
-        yield Case(building, int(good), silent=not good and door.startswith(unasked) and not door.startswith(slow))
+    single = {path for path, _was in named}
+    for building, some in doors(span).items():
+        # The doors of a building are all alike, unless one of them has a contact of its own.
+        for door, n in [(some[0], len(some))] if single.isdisjoint(some) else [(door, 1) for door in some]:
+            good = door.startswith(swift)
+            silent = not good and door.startswith(unasked) and not door.startswith(slow)
+            found[Case(building, int(good), silent=silent)] += n
+    return found
 
 
 def _helpers(span: Span) -> Iterable[int]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator
 
 import numpy as np
@@ -19,7 +20,7 @@ LIMIT_S, OLD = 600, 75
 WHAT_IS_ON = (Door(_("看最近有什么事"), "calendar", query="place={path}"),)
 
 
-def _within_reach(span: Span) -> Iterator[Case]:
+def _within_reach(span: Span) -> Counter[Case]:
     held = Occasion.objects.filter(**span.during("starts_at"), cancelled=False, came__gt=0, room__isnull=False)
     rooms = np.array(sorted(set(held.values_list("room__lon_e7", "room__lat_e7"))), np.int64)
     known, near = ground(span.end, day=span.last), dict[str, int]()
@@ -30,7 +31,9 @@ def _within_reach(span: Span) -> Iterator[Case]:
             found = reach.nearest(cost, {"on": reach.snap(known.net, rooms[:, 0], rooms[:, 1])}, LIMIT_S)
             reached = found.at(known.doors)[1][:, 0] >= 0
         near = {path: int(reached[at]) for path, at in known.number.items() if known.doors.edge[at] >= 0}
-    return (Case(building, near.get(building), silent=building not in near) for _door, building in doors(span))
+    return Counter(
+        {Case(path, near.get(path), silent=path not in near): len(some) for path, some in doors(span).items()}
+    )
 
 
 def _came(span: Span) -> Iterable[int | None]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable
 
 from django.db.models import Q
@@ -20,20 +21,19 @@ def register(name: str, source: Source) -> None:
     _SOURCES[name] = source
 
 
-def _living(span: Span) -> list[tuple[int, str, int | None]]:
+def _living(span: Span, older_than: int) -> dict[int, str]:
     rows = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=span.last), added_at__lt=span.end)
-    found = rows.values_list("pk", "place_path", "birth_year")
-    return [(pk, "/".join(path.split("/")[:3]).rstrip("/") + "/", born) for pk, path, born in found]
+    if older_than:
+        rows = rows.filter(birth_year__lt=span.last.year - older_than)
+    return {pk: "/".join(path.split("/", 3)[:3]).rstrip("/") + "/" for pk, path in rows.values_list("pk", "place_path")}
 
 
-def residents(span: Span, among: Iterable[int | None] = (), *, older_than: int = 0) -> list[Case]:
+def residents(span: Span, among: Iterable[int | None] = (), *, older_than: int = 0) -> Counter[Case]:
     """Everybody who lived here at the end of a span, by her compound alone: good if she is among those."""
-    those, year = set(among), span.last.year
-    return [
-        Case(path, int(pk in those))
-        for pk, path, born in span.once("residents", lambda: _living(span))
-        if not older_than or (born and year - born > older_than)
-    ]
+    homes = span.once(f"residents {older_than}", lambda: _living(span, older_than))
+    good = Counter(homes[pk] for pk in set(among) if pk and pk in homes)
+    parts = ((1, good), (0, Counter(homes.values()) - good))
+    return Counter({Case(path, verdict): n for verdict, some in parts for path, n in some.items()})
 
 
 def register_own() -> None:

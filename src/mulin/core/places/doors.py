@@ -2,11 +2,19 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
+
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.definitions import Span
 
 
-def doors(span: Span) -> list[tuple[str, str]]:
-    """The path of every door, with that of its building."""
-    paths = Place.objects.filter(kind=Kind.DOOR, path__startswith=span.path).values_list("path", flat=True)
-    return span.once("doors", lambda: [(path, path.rsplit("/", 2)[0] + "/") for path in paths])
+def _read(within: str) -> dict[str, list[str]]:
+    found = defaultdict(list)
+    for path in Place.objects.filter(kind=Kind.DOOR, path__startswith=within).values_list("path", flat=True):
+        found[path.rsplit("/", 2)[0] + "/"].append(path)
+    return found
+
+
+def doors(span: Span) -> dict[str, list[str]]:
+    """The paths of the doors of each building, by its path."""
+    return span.once("doors", lambda: _read(span.path))

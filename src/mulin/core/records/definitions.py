@@ -128,6 +128,8 @@ class Definition:
     sentence, of, silent, nobody, how
         The figure in words, with `%(n)s`; how many of how many; who is silent, with `%(n)s`; what is said where there
         is nothing to count; and how it is counted.
+    count
+        Its cases in a span. Where many are alike, a `Counter` of them is faster.
     months
         How far back a standing figure looks.
     chance

@@ -5,18 +5,19 @@ from __future__ import annotations
 import random
 import tomllib
 from collections.abc import Iterator
-from datetime import datetime, time, timedelta
+from datetime import date, datetime, time, timedelta
 from pathlib import Path
 from typing import Any
 
 from mulin.apps.nearby.actions import facilities
-from mulin.apps.sharing.actions import boxes, cataloguing, keeping, lending, reserving, waiting
+from mulin.apps.sharing.actions import boxes, cataloguing, keeping, reserving, waiting
 from mulin.apps.sharing.actions.cataloguing import Facts, Line
 from mulin.apps.sharing.actions.reserving import Wish
 from mulin.apps.sharing.models import Copy, Item, Kind, Loan, Station
 from mulin.apps.sharing.personal_data import DAYS
+from mulin.apps.sharing.rules.terms import holding
 from mulin.apps.timebank.actions import offering
-from mulin.core.access.actions import issue_card, sign_in_by_card
+from mulin.core.access.actions.cards import issue_card, resident_login
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import appoint, found_group
 from mulin.core.groups.models import Group
@@ -32,6 +33,13 @@ DATA = Path(__file__).with_suffix(".toml")
 KEEPERS, KEEPER_PIN = "ZW:readers", "583920"
 OPENED, NEW, PAST, OUT = 6, 24, 490, 30
 DAY = timedelta(days=1)
+
+
+def _out(copy: Copy, person: Person, at: datetime, due: date) -> Loan:
+    """Unsaved: five hundred single actions would take longer than the demo may."""
+    loan = waiting.new_loan(copy.item, person, copy.station, at)
+    loan.state, loan.copy, loan.out_at, loan.due_on = Loan.State.OUT, copy, at, due
+    return loan
 
 
 class Lending:
@@ -76,8 +84,8 @@ class Lending:
         ]
         person = retired[0] if retired else self.somebody("ZW")
         appoint(group=group, title="组长", person=person, starts_on=local_day(now), by=SYSTEM, now=now)
-        issued = issue_card(person, by=SYSTEM, now=now, pin=KEEPER_PIN)
-        sign_in_by_card(issued.card, pin=issued.pin, now=now)
+        issue_card(person, by=SYSTEM, now=now, pin=KEEPER_PIN)
+        resident_login(person, now=now)
         return group
 
     def books(self) -> list[Line]:
@@ -117,9 +125,8 @@ class Lending:
             person = self.somebody(code if self.chance.random() < 0.5 else self.chance.choice(across))
             out = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
             back = out + self.chance.randint(5, 22) * DAY if copy.item.is_book else out + timedelta(hours=5)
-            loan = waiting.new_loan(copy.item, person, copy.station, out)
-            loan.person, loan.closed_at = person if now - back < DAYS * DAY else None, back
-            loan.state, loan.copy, loan.out_at, loan.due_on = Loan.State.BACK, copy, out, local_day(back)
+            loan = _out(copy, person, out, local_day(back))
+            loan.state, loan.closed_at, loan.person = Loan.State.BACK, back, person if now - back < DAYS * DAY else None
             if not copy.item.is_book:
                 loan.starts_at, loan.ends_at = out, end_of(loan.due_on)
                 if turn % 9 == 4:
@@ -132,10 +139,12 @@ class Lending:
         """Who has books today: some are late, one is waited for, one is to be brought to a door."""
         holder = next((one for (code, _name), one in self.stage.cards.items() if code == "GH"), None)
         hers = Person.objects.get(uuid=holder.person) if holder else self.somebody("GH")
+        rows, usual = [], holding([], Kind.BOOK)
         for turn, copy in enumerate(books[:OUT]):
             person = hers if turn in (3, 5) else self.somebody(copy.place_path.split("/")[1])
             at = now - (41 - turn if turn % 3 == 1 else 2 + turn // 2) * DAY + timedelta(hours=7)
-            lending.lend(copy=copy, person=person, station=copy.station, by=self.worker(copy.station), now=at)
+            rows.append(_out(copy, person, at, usual.last_day(local_day(at))))
+        Loan.objects.bulk_create(rows)
         village = next(one for one in books[OUT:] if one.station == self.stations["ZW"])
         for copy, person, to_door in ((books[0], hers, False), (village, self.somebody("ZW"), True)):
             by = self.worker(copy.station)

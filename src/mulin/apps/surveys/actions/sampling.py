@@ -80,8 +80,8 @@ def draw(*, number: str, by: Viewer, now: datetime) -> int:
         rows = [
             Invitation(
                 survey=survey,
-                household=homes[home],
-                place_path=homes[home].door.path,
+                household_id=homes[home][0],
+                place_path=homes[home][1],
                 stratum=stratum,
                 order=order,
                 **_fresh(),

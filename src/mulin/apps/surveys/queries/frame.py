@@ -42,13 +42,13 @@ def last() -> int:
     return Household.objects.aggregate(last=Max("pk"))["last"] or 0
 
 
-def households(names: Collection[str]) -> dict[str, Household]:
-    """Households by uuid, with their doors."""
-    found: dict[str, Household] = {}
+def households(names: Collection[str]) -> dict[str, tuple[int, str]]:
+    """The key of each household and the path of its door, by its uuid."""
+    found: dict[str, tuple[int, str]] = {}
     wanted = sorted(names)
     for start in range(0, len(wanted), 500):
-        rows = Household.objects.filter(uuid__in=wanted[start : start + 500]).select_related("door")
-        found |= {str(row.uuid): row for row in rows}
+        rows = Household.objects.filter(uuid__in=wanted[start : start + 500]).values_list("uuid", "pk", "door__path")
+        found |= {str(name): (pk, path) for name, pk, path in rows}
     return found
 
 

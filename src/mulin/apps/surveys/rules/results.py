@@ -259,11 +259,9 @@ def _by(
     if len(names) < 2:
         return None
     lines = [(label, chosen) for (label, chosen), hide in zip(counted, off, strict=True) if not hide]
-    table = [
-        [sum(c and m == name for c, m in zip(chosen, merged, strict=True)) for name in names]
-        for _label, chosen in lines
-    ]
-    sizes = [merged.count(name) for name in names]
+    members = [[place for place, its in enumerate(merged) if its == name] for name in names]
+    table = [[sum(chosen[place] for place in mine) for mine in members] for _label, chosen in lines]
+    sizes = [len(mine) for mine in members]
     if asked.kind == rules.MANY:
         hidden: list[list[bool]] | None = [_several(line, sizes) for line in table]
     else:
@@ -275,8 +273,7 @@ def _by(
     cells = []
     for (_label, chosen), mask in zip(lines, hidden, strict=True):
         line = []
-        for name, hide in zip(names, mask, strict=True):
-            mine = [place for place, merged_name in enumerate(merged) if merged_name == name]
+        for mine, hide in zip(members, mask, strict=True):
             found = sample.share([rows[place].weight for place in mine], [chosen[place] for place in mine])
             line.append(-1 if hide else found.permille)
         cells.append(line)

@@ -117,13 +117,14 @@ def sign_in_by_card(card: Card | None, *, pin: str, now: datetime) -> Login:
         raise WrongCard
     if not usable.filter(locked_at=None).update(failures=0):
         raise WrongCard
-    login = _resident(card.person, now=now)
+    login = resident_login(card.person, now=now)
     if not login.is_active:
         raise WrongCard
     return login
 
 
-def _resident(person: Person, *, now: datetime) -> Login:
+def resident_login(person: Person, *, now: datetime) -> Login:
+    """Her login, made if she has none yet. It has no password: only her card leads into it."""
     login, made = Login.objects.get_or_create(
         person=person,
         defaults={
