@@ -14,6 +14,7 @@ from mulin.core.gate import Viewer
 from mulin.core.language import title
 from mulin.core.places.queries import community_title
 from mulin.core.records.lines import Line, cells, day_of
+from mulin.core.retelling import retold
 from mulin.portal.templatetags.mulin import day
 
 CELLS = ("key", "path", "day", "phone", "label", "label_en", "head", "head_en", "text_en", "text")
@@ -66,7 +67,7 @@ def _found(source: Source, written: str) -> Found:
     beside = (label, row["path"] and community_title(row["path"]), row["day"] and day(day_of(row["day"])))
     head, text = title(row["head"], row["head_en"]), source.read(title(row["text"], row["text_en"]))
     bits = tuple(str(bit) for bit in beside if bit)
-    return Found(source.url(row), head or str(source.title), text, bits, row["phone"])
+    return Found(source.url(row), retold(head) or str(source.title), text, bits, row["phone"])
 
 
 def find(sources: Sequence[Source], viewer: Viewer, words: str, *, most: int, home: str = "") -> dict[str, list[Found]]:

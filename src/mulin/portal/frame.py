@@ -280,6 +280,7 @@ def frame(request: HttpRequest) -> dict[str, Any]:
         "filings": filings(),
         "viewer": viewer,
         "session_ends": lambda: sessions.ends_soon(request, now=timezone.now()) if viewer.ref else None,
+        "idle_seconds": lambda: sessions.idle_seconds(request) if viewer.ref else 0,
         "here": request.get_full_path(),
         "tabs": drawn("tabs", links(TABS, request.path)),
         "footer_links": drawn("footer_links", links((OWN_DOOR if viewer.ref else DOOR, *FOOTER), "")),

@@ -13,6 +13,7 @@ from xml.etree import ElementTree as ET
 
 import docx
 import pytest
+from django.core.cache import cache
 from django.http import Http404
 from django.test import Client
 from django.urls import reverse
@@ -26,6 +27,7 @@ from mulin.apps.reports.queries.month_report import report
 from mulin.apps.reports.rules.month import LONGEST_NOTE
 from mulin.apps.voice.actions import elsewhere, intake, joining
 from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.month import Month, read
 from mulin.core.records.days import local_day, midnight
 from mulin.core.refusals import Changed, Refusal
@@ -161,7 +163,7 @@ def test_the_document_holds_the_figures_of_the_page(world: World, office: Client
     across = next(table for table in document.tables if table.rows[0].cells[0].text == "社区")
     for row in across.rows[1:]:
         heads = [f"{row.cells[0].text} {cell.text}" for cell in across.rows[0].cells]
-        figures += [(head, int(cell.text)) for head, cell in zip(heads[1:], row.cells[1:], strict=True)]
+        figures += [(head, int(cell.text.split()[0])) for head, cell in zip(heads[1:], row.cells[1:], strict=True)]
     page = office.get("/office/month/2026-03/").content.decode()
     shown = re.findall(r'rows/[^"]+">(\d+)<span class="visually-hidden"> ([^<]+)<', page)
     assert figures == [(label, int(n)) for n, label in shown]
@@ -274,6 +276,23 @@ def test_only_the_office_and_only_real_months(world: World, office: Client) -> N
     page = office.get(f"/office/month/{now.text}/").content.decode()
     assert f"/office/month/{Month(now.following).text}/" not in page, "it has not begun"
     assert office.get("/office/month/2026-03/rows/nothing/").status_code == 404
+
+
+def test_each_figure_of_a_community_is_compared(office: Client) -> None:
+    page = office.get("/office/month/2026-04/").content.decode()
+    cell = page.partition("桂花新村社区 听到的民声</span></a>")[2].partition("</td>")[0]
+    assert re.findall(r"<i>(\S+) </i>([^<]+)", cell) == [("上月", "3"), ("去年同月", "—")]
+    document = docx.Document(io.BytesIO(office.get("/office/month/2026-04/month.docx").content))
+    assert [row.cells[1].text for row in document.tables[-1].rows if row.cells[0].text == "桂花新村社区"] == ["0\n3/—"]
+
+
+def test_a_month_not_yet_counted_takes_twelve_questions(office: Client, django_assert_max_num_queries: object) -> None:
+    cache.clear()
+    office.get("/office/month/2026-07/")  # what all pages share; other months than those compared below
+    office.get("/office/month/2026-03/rows/heard/")
+    categories.name("repair")
+    with django_assert_max_num_queries(12):  # type: ignore[operator]
+        assert office.get("/office/month/2026-03/").status_code == 200
 
 
 def test_a_month_is_counted_in_a_fixed_number_of_questions(

@@ -193,6 +193,14 @@ def test_sessions_die(client, worker, town, now, end):
     assert not inside(client)
 
 
+def test_a_worker_is_warned_before_the_idle_limit_and_the_door_says_who_is_in(client, worker):
+    """`idle.js` asks the door to renew the session, and reads from it whether that came in time."""
+    assert "data-idle" not in client.get("/in/").content.decode()
+    door = sign_in(client, worker).get("/in/").content.decode()
+    assert 'data-idle="1740" data-door="/in/"' in door
+    assert f'data-draft-owner="{worker.uuid}"' in door
+
+
 def test_a_request_of_the_visit_before_does_not_sign_her_out(client, worker):
     """The browser looks for a newer service worker when it likes; its answer may come after the next sign-in."""
     before = sign_in(Client(), worker).cookies["session"].value

@@ -11,6 +11,10 @@ from html import escape
 from django.utils.functional import Promise
 from django.utils.safestring import SafeString, mark_safe
 
+from mulin.apps.reports.month_summary import month_heads
+from mulin.apps.reports.queries.month_report import Line
+from mulin.apps.voice.rules.month import Month
+
 
 def table_rows(
     heads: Sequence[str | Promise], rows: Iterable[tuple[str, Sequence[tuple[int | None, str]]]]
@@ -34,5 +38,28 @@ def table_rows(
             inside = f'{n}<span class="visually-hidden"> {title} {head}</span>'
             drawn.append(f'<td class="num{"" if n else " nil"}" data-label="{head}">')
             drawn.append(f'<a class="block-link" href="{escape(link)}">{inside}</a></td>')
+        drawn.append("</tr>")
+    return mark_safe("".join(drawn))
+
+
+def compared_rows(heads: Sequence[str], rows: Iterable[tuple[str, Sequence[Line]]], month: Month) -> SafeString:
+    """The rows of the monthly report's communities: below each figure, last month's and last year's."""
+    said = [escape(head) for head in heads]
+    earlier = [escape(head) for head in month_heads()[1:]]
+    drawn = []
+    for name, lines in rows:
+        title = escape(name)
+        drawn.append(f'<tr><th scope="row">{title}</th>')
+        for head, line in zip(said, lines, strict=True):
+            then = "".join(
+                f"<span><i>{when} </i>{'—' if n is None else n}</span>"
+                for when, n in zip(earlier, line.compared, strict=True)
+            )
+            drawn.append(
+                f'<td class="num{"" if line.n or any(line.compared) else " nil"}" data-label="{head}">'
+                f'<a class="block-link" href="{escape(line.link(month))}">{line.n}'
+                f'<span class="visually-hidden"> {title} {head}</span></a>'
+                f'<small class="month__then">{then}</small></td>'
+            )
         drawn.append("</tr>")
     return mark_safe("".join(drawn))

@@ -54,6 +54,7 @@ class Cell(NamedTuple):
 
     text: str
     link: str = ""
+    below: str = ""
 
 
 def _sheet(document: Document) -> None:
@@ -138,6 +139,8 @@ def _table(
             _write(paragraph, cell)
             if position and (cell.text[:1].isdecimal() or cell.text == "—") and len(cell.text) < 8:
                 paragraph.alignment = WD_ALIGN_PARAGRAPH.RIGHT
+            if cell.below:
+                paragraph.add_run(f"\n{cell.below}").font.size = Pt(9)
     for box in table.rows[0].cells:
         box.paragraphs[0].paragraph_format.keep_with_next = True
     table.rows[0]._tr.get_or_add_trPr().append(OxmlElement("w:tblHeader"))  # noqa: SLF001
@@ -192,6 +195,10 @@ def as_docx(report: Report, *, where: str, site: str) -> bytes:
     def figures(line: Line) -> list[Cell]:
         return [figure(line, *one) for one in zip((line.n, *line.compared), (month, *month.compared), strict=True)]
 
+    def stacked(line: Line) -> Cell:
+        now, *earlier = figures(line)
+        return Cell(now.text, now.link, "/".join(one.text for one in earlier))
+
     whose = {"where": where, "month": dateformat.format(month.first, _("Y年n月"))}
     about = document.core_properties
     about.title = title = _("%(where)s %(month)s 月报") % whose
@@ -213,7 +220,10 @@ def as_docx(report: Report, *, where: str, site: str) -> bytes:
         _details(document, report, section.code, site)
     if report.across:
         _heading(document, _("各社区"), len(report.sections) + 1)
-        across = [(Cell(name), *(figure(line, line.n, month) for line in lines)) for name, lines in report.across]
+        document.add_paragraph(
+            _("每个数下面的小字：上月 / 去年同月"), style=SMALL
+        ).paragraph_format.keep_with_next = True
+        across = [(Cell(name), *map(stacked, lines)) for name, lines in report.across]
         _table(document, [_("社区"), *report.heads], across, (3, *[1.5] * len(report.heads)))
     out = io.BytesIO()
     document.save(out)

@@ -24,8 +24,6 @@ RANKED = 5  # places one is asked for on a screen, however many options there ar
 
 def _hint(asked: Question, before: Sequence[Question]) -> str:
     parts = conditions(asked, before)
-    if asked.kind == rules.SCALE:
-        parts.append(gettext("1 很不好，5 很好"))
     if asked.kind == rules.NUMBER:
         parts.append(
             gettext("填一个整数，单位：%(unit)s") % {"unit": asked.unit} if asked.unit else gettext("填一个整数")
@@ -71,6 +69,8 @@ def _field(asked: Question, label: str, hint: str, *, typed: bool) -> forms.Fiel
         return WordsField(label=label, help_text=hint, required=False, widget=area, fit=rules.words)
     if typed:
         shown = " · ".join(f"{number} {option}" for number, option in choices if asked.kind != rules.AGREE)
+        if asked.kind == rules.SCALE:
+            shown = " · ".join(filter(None, (hint, asked.span)))
         box = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
         return forms.CharField(label=label, help_text=shown or hint, required=False, widget=box, max_length=100)
     if asked.kind in rules.SEVERAL:
@@ -79,7 +79,7 @@ def _field(asked: Question, label: str, hint: str, *, typed: bool) -> forms.Fiel
     if asked.kind == rules.RANK:
         return RankField(choices, label=label, help_text=hint)
     if asked.kind in {rules.ONE, rules.SCALE}:
-        steps = [(str(step), words) for step, words in enumerate(rules.steps(), 1)]
+        steps = [(str(step), words) for step, words in enumerate(asked.steps, 1)]
         return forms.ChoiceField(
             label=label, help_text=hint, required=False, choices=choices or steps, widget=forms.RadioSelect
         )

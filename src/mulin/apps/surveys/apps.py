@@ -16,8 +16,9 @@ class SurveysConfig(AppConfig):
         from mulin.apps.surveys.desk.surveys import stack_of_form  # noqa: PLC0415
         from mulin.apps.surveys.entry_text import tell  # noqa: PLC0415
         from mulin.apps.surveys.queries.results import spent  # noqa: PLC0415
+        from mulin.apps.surveys.rules import yearly  # noqa: PLC0415
         from mulin.apps.voice.desk import sheets  # noqa: PLC0415
-        from mulin.core import priorities  # noqa: PLC0415
+        from mulin.core import priorities, retelling  # noqa: PLC0415
         from mulin.core.records import entry_text  # noqa: PLC0415
 
         policies.register()
@@ -27,4 +28,5 @@ class SurveysConfig(AppConfig):
         distances.register()
         entry_text.register(("survey",), tell)
         priorities.register(self.label, spent)
+        retelling.register(yearly.TITLE, yearly.PURPOSE)
         sheets.register("surveys", stack_of_form)

@@ -112,6 +112,20 @@ class QuestionForm(forms.Form):
         widget=forms.TextInput(attrs=_only("number")),
         help_text=_("像 次、元、顿 这样写"),
     )
+    low = forms.CharField(
+        label=_("1 分是什么意思"),
+        required=False,
+        max_length=rules.LONGEST_END,
+        widget=forms.TextInput(attrs=_only("scale")),
+        help_text=_("像“很不方便”。两头都空着，就是“很不好”到“很好”"),
+    )
+    high = forms.CharField(
+        label=_("5 分是什么意思"),
+        required=False,
+        max_length=rules.LONGEST_END,
+        widget=forms.TextInput(attrs=_only("scale")),
+        help_text=_("像“很方便”"),
+    )
     when = forms.ChoiceField(label=_("什么时候问这道"), required=False)
     among = forms.CharField(
         label=_("前面那道选了第几项才问"), required=False, max_length=60, help_text=_("几项都行，像 1、3 这样写")
@@ -132,6 +146,7 @@ class QuestionForm(forms.Form):
         chosen = data["kind"] in {rules.ONE, rules.MANY, rules.RANK, rules.AGREE}
         earlier = self.before.get(data["when"])
         among = rules.read(Question("", rules.MANY, "", options=("",) * earlier.top), data["among"]) if earlier else []
+        ends = data["low"], data["high"]
         asked = Question(
             key="",
             kind=data["kind"],
@@ -141,6 +156,7 @@ class QuestionForm(forms.Form):
             unit=data["unit"].strip() if data["kind"] == rules.NUMBER else "",
             when=data["when"],
             among=tuple(among),
+            ends=ends if data["kind"] == rules.SCALE and any(ends) else (),
         )
         return self._priced(asked) if asked.kind == rules.BUDGET else asked
 
@@ -162,7 +178,7 @@ class WordingForm(forms.Form):
     def __init__(self, data: Any = None, *, asked: Question) -> None:
         super().__init__(data, auto_id=f"{asked.key}_%s")
         self.asked = asked
-        for number, text in enumerate((asked.label, *asked.options)):
+        for number, text in enumerate(asked.texts):
             label = gettext("第 %(n)s 项") % {"n": number} if number else gettext("问什么")
             field = forms.CharField(label=label, initial=text, max_length=rules.LONGEST_LABEL)
             self.fields[f"text{number}"] = field
@@ -191,7 +207,9 @@ def conditions(asked: Question, before: Sequence[Question]) -> list[str]:
 def described(questions: Sequence[Question]) -> list[tuple[Question, str]]:
     """Every question with how it is answered, for whoever prepares it."""
     kinds = dict(KIND_CHOICES)
-    return [
-        (one, " · ".join(map(str, filter(None, [kinds[one.kind], one.unit, *conditions(one, questions[:place])]))))
-        for place, one in enumerate(questions)
-    ]
+    found = []
+    for place, one in enumerate(questions):
+        measure = one.span if one.kind == rules.SCALE else one.unit
+        parts = [kinds[one.kind], measure, *conditions(one, questions[:place])]
+        found.append((one, " · ".join(map(str, filter(None, parts)))))
+    return found

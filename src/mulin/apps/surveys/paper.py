@@ -44,7 +44,7 @@ def _field(asked: Question, number: int, earlier: dict[str, tuple[int, str]]) ->
     if asked.kind in {rules.ONE, *rules.SEVERAL}:
         return typeset.Choice(label, _numbered(asked.offered), many=asked.kind in rules.SEVERAL)
     if asked.kind == rules.SCALE:
-        return typeset.Choice(label, rules.steps())
+        return typeset.Choice(label, asked.steps)
     if asked.kind == rules.RANK:
         return typeset.Blank(label, hint=_("按先后写号码：") + " · ".join(_numbered(asked.options)))
     if asked.kind == rules.NUMBER:

@@ -91,7 +91,7 @@ def answer(request: Request, number: str, *, coded: bool = True) -> HttpResponse
     one = _survey(request, number)
     viewer = request.viewer
     here = communities().filter(path__startswith=one.place_path)
-    questions = asking.questions(one)
+    questions = asking.worded(one)
     form = AnswerForm(request.POST or None, survey=one, questions=questions, coded=coded, communities=here)
     form.initial["community"] = viewer.home
     status = 200

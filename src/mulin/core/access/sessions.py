@@ -101,6 +101,13 @@ def ends_soon(request: HttpRequest, *, now: datetime) -> datetime | None:
     return end if end - now <= min(WARNING, whole / WARNING_PART) else None
 
 
+def idle_seconds(request: HttpRequest) -> int:
+    """How long after a request the session is sure to last without another; 0 where that has no limit."""
+    login = getattr(request, "user", None)
+    idle = limits_of(login.kind)[1] if isinstance(login, Login) else None
+    return max(int(idle.total_seconds()) - FRESH, FRESH) if idle else 0
+
+
 def has_powers(request: HttpRequest, login: Login) -> bool:
     """Whether roles and units count in this session: a card opens only one's own, a worker needs her second factor."""
     if request.session.get(HOW) == CARD:

@@ -18,7 +18,7 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core import language, news
+from mulin.core import language, news, retelling
 from mulin.core.fields import Dated
 from mulin.core.groups.queries import NAMES
 from mulin.core.language import in_english
@@ -110,6 +110,7 @@ def moment(value: datetime | None, when: str = "") -> str:
 
 
 register.filter("deadline", language.deadline)
+register.filter("retold", retelling.retold)
 register.filter("section_title", news.section_title)
 register.filter("office_hours", opening_hours_parser.retold)
 

@@ -30,7 +30,7 @@ ANSWERS, SAID_NO = 67, 10  # of a hundred households asked; most of the others a
 NEEDS = (
     Question("", "one", "家里现在最需要什么？", options=("做饭送饭", "看病拿药", "有人说说话", "带孩子", "修修补补")),
     Question("", "many", "哪些地方要近一点？", options=("菜场", "药店", "公园", "图书室", "公交站"), most=3),
-    Question("", "scale", "办事方便吗？"),
+    Question("", "scale", "办事方便吗？", ends=("很不方便", "很方便")),
     Question("", "number", "一星期自己做几顿饭？", unit="顿"),
     Question("", "rank", "明年先办哪一样？", options=("装电梯", "修路灯", "开食堂", "添停车位")),
     Question("", "one", "食堂多远您走得到？", options=("五分钟", "十分钟", "一刻钟"), when="q1", among=(1,)),
@@ -56,7 +56,7 @@ TICKED = ((30, 40, 35, 10, 55, 50), (45, 55, 25, 20, 40, 15), (80, 70, 20, 55, 1
 AGREED = ((88, 6, 6), (62, 18, 20), (45, 42, 13), (8, 86, 6))  # yes, no, pass
 CANTEEN = (
     Question("", "one", "食堂几点开饭合适？", options=("十点半", "十一点", "十一点半")),
-    Question("", "scale", "一顿十五块，您觉得价钱合适吗？"),
+    Question("", "scale", "一顿十五块，您觉得价钱合适吗？", ends=("太贵了", "很合适")),
     Question("", "text", "想吃什么？"),
     Question(
         "",

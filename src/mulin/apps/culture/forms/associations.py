@@ -22,6 +22,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal, need
+from mulin.core.retelling import retold
 
 MOST_NAMES, MOST_PAPERS = 200, 20
 
@@ -152,7 +153,8 @@ class FileForm(forms.Form):
         day = self["on"].value()
         self.terms = terms = queries.terms(step, day if isinstance(day, date) else timezone.localdate(), rules)
         offered = queries.terms(step, timezone.localdate(), rules).papers if self.is_bound else ()
-        self.fields["papers"].choices = [(one, one) for one in dict.fromkeys([*terms.papers, *offered])]  # type: ignore[attr-defined]
+        papers = dict.fromkeys([*terms.papers, *offered])
+        self.fields["papers"].choices = [(one, retold(one)) for one in papers]  # type: ignore[attr-defined]
         self.fields["papers"].required = bool(terms.papers)
         if not terms.fen:
             del self.fields["fen"]

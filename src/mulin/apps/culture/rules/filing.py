@@ -8,10 +8,11 @@ from dataclasses import dataclass
 from datetime import date
 
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.core import costs, typed
 from mulin.core.refusals import Refusal, need
+from mulin.core.retelling import retold
 
 IDEA, FILED, REGISTERED, ASLEEP, CLOSED = "idea", "filed", "registered", "asleep", "closed"
 ACTIVE = (FILED, REGISTERED)
@@ -51,6 +52,11 @@ class Terms:
     papers: tuple[str, ...]
     source: str
 
+    @property
+    def named(self) -> list[str]:
+        """The papers in the visitor's language, where they are the usual ones."""
+        return [retold(paper) for paper in self.papers]
+
 
 # Until a sub-district enters its own. Their words stand in the register, so they are Chinese.
 USUAL = {
@@ -58,15 +64,28 @@ USUAL = {
         date(1998, 10, 25),
         10,
         0,
-        ("备案申请表", "章程", "负责人的身份证明", "成员名单", "居（村）委会的意见"),
-        "本地做法，不是法律的要求；各地不同，请照本地民政部门的办法改",
+        (
+            gettext_noop("备案申请表"),
+            gettext_noop("章程"),
+            gettext_noop("负责人的身份证明"),
+            gettext_noop("成员名单"),
+            gettext_noop("居（村）委会的意见"),
+        ),
+        gettext_noop("本地做法，不是法律的要求；各地不同，请照本地民政部门的办法改"),
     ),
     REGISTERED: Terms(
         date(1998, 10, 25),
         50,
         30_000_00,
-        ("申请书", "业务主管单位的批准文件", "验资报告", "场所使用权证明", "发起人和负责人的身份证明", "章程草案"),
-        "《社会团体登记管理条例》第十条、第十一条",
+        (
+            gettext_noop("申请书"),
+            gettext_noop("业务主管单位的批准文件"),
+            gettext_noop("验资报告"),
+            gettext_noop("场所使用权证明"),
+            gettext_noop("发起人和负责人的身份证明"),
+            gettext_noop("章程草案"),
+        ),
+        gettext_noop("《社会团体登记管理条例》第十条、第十一条"),
     ),
 }
 
@@ -79,9 +98,9 @@ def need_met(terms: Terms, *, members: int, fen: int, papers: Collection[str]) -
     if fen < terms.fen:
         lacks.append(_("活动资金要有 %(least)s。") % {"least": costs.said(terms.fen)})
     if missing := [paper for paper in terms.papers if paper not in papers]:
-        lacks.append(_("还缺材料：%(papers)s。") % {"papers": _("、").join(missing)})
+        lacks.append(_("还缺材料：%(papers)s。") % {"papers": _("、").join(map(retold, missing))})
     if lacks:
-        raise Refusal(" ".join([*lacks, _("依据：%(source)s。") % {"source": terms.source}]))
+        raise Refusal(" ".join([*lacks, _("依据：%(source)s。") % {"source": retold(terms.source)}]))
 
 
 NEIGHBOURS = "neighbours"

@@ -22,6 +22,7 @@ from mulin.apps.deliberation.queries.room import Standing, standing
 from mulin.core import gate, offline
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import units_for
+from mulin.core.meetings import beforehand
 from mulin.core.meetings.actions import AlreadyThere
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import left_out
@@ -87,6 +88,7 @@ def _show(
         "meeting": row,
         "procedure": room.state.procedure,
         "left_out": left_out(room.state) if room.phase == "before" else "",
+        "sent": beforehand.sent(row, viewer) if room.phase in {"before", "open"} else [],
         "usual": _usual(room),
         "typed": typed,
         "here": reverse("deliberation:room", args=[row.thread.number]),

@@ -17,7 +17,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.reports import month_docx
 from mulin.apps.reports import month_summary as summary
 from mulin.apps.reports.actions.month import write_note
-from mulin.apps.reports.by_community import table_rows
+from mulin.apps.reports.by_community import compared_rows, table_rows
 from mulin.apps.reports.queries import month as figures
 from mulin.apps.reports.queries.month_report import Line, Report, name, report
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
@@ -110,7 +110,6 @@ def month(request: Request, text: str) -> HttpResponse:
             messages.success(request, _("写好了。"))
             return redirect(f"{reverse('reports:month', args=[text])}?{urlencode({'place': one.place})}#{section}")
     found = report(one, places, viewer, now=timezone.now())
-    across = ((name, [(line.n, line.link(one)) for line in lines]) for name, lines in found.across)
     homes = {home.path: home.title for home in (*places, place)}
     context = {
         "report": found,
@@ -126,7 +125,7 @@ def month(request: Request, text: str) -> HttpResponse:
         "shares": summary.rate_rows(found),
         "late": [(row, summary.steering(row)) for row in found.late],
         "decided": [(item, homes.get(community_path(item.meeting.place_path), "")) for item in found.decided],
-        "table": table_rows(found.heads, across),
+        "table": compared_rows(found.heads, found.across, one),
         "before": Month(one.before),
         "after": Month(one.following) if one.end <= timezone.now() else None,
         "typed": typed,

@@ -222,6 +222,7 @@ def _count(asked: Month, now: datetime) -> tuple[list[Figures], list[Three], lis
     """Figures and rates of the month and of those it is compared with, and what its meetings came to."""
     months = [asked, *asked.compared]
     narrows = [Narrow((one.number,), place=one.place, until=one.end if one.end <= now else None) for one in months]
+    as_of.late_at([one.end for one in months if one.end <= now])  # else each month asks for itself
     counted = month.count(months, month.KINDS, now)
     decided = month.rows("decided", asked, "", now=now).select_related("meeting__thread")
     return (

@@ -102,16 +102,18 @@ def correct_wording(*, number: str, question: str, texts: Sequence[str], by: Vie
         need_own_words(survey)
         questions = asking.questions(survey)
         found = next((one for one in questions if one.key == question), None)
-        if found is None or len(texts) != 1 + len(found.options):
+        if found is None or len(texts) != len(found.texts):
             raise Http404
         label, *options = (text.strip() for text in texts)
-        before = (found.label, *found.options)
-        changed = [(was, text) for was, text in zip(before, (label, *options), strict=True) if was != text]
+        changed = [(was, text) for was, text in zip(found.texts, (label, *options), strict=True) if was != text]
         if not changed:
             raise Refusal(_("没有改什么。"))
         if len({*options}) < len(options) or not all(rules.is_typo(was, text) for was, text in changed):
             raise Refusal(_("开始问以后只能改错别字，最多改几个字；要改意思，请另开一份问卷。"))
-        corrected = replace(found, label=label, options=tuple(options))
+        corrected = replace(found, label=label)
+        corrected = (
+            replace(corrected, ends=tuple(options)) if found.ends else replace(corrected, options=tuple(options))
+        )
         survey.wording += 1
         survey.save(update_fields=["wording"])
         store(survey, [corrected if one.key == question else one for one in questions])

@@ -138,7 +138,7 @@ def steps(one: Survey, questions: int) -> list[tuple[str, str, str]]:
 def survey(request: Request, number: str) -> HttpResponse:
     """One survey: its questions while it is prepared, how far it is while it runs."""
     viewer, one = of(request, number)
-    questions = asking.questions(one)
+    questions = asking.worded(one)
     form = QuestionForm(request.POST or None, before=questions)
     status = 200
     if request.method == "POST":
@@ -242,7 +242,7 @@ def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     rows = asking.stack_of(viewer, one, stack)
     last = rows.first()
     initial = {"door": last.door if last else "paper"}
-    form = AnswerForm(request.POST or None, survey=one, questions=asking.questions(one), typed=True, initial=initial)
+    form = AnswerForm(request.POST or None, survey=one, questions=asking.worded(one), typed=True, initial=initial)
     status = 200
     if request.method == "POST":
         status = 422

@@ -79,7 +79,9 @@ def codebook(survey: Survey) -> str:
         among = rules.chosen_words(asked[one.when], one.among) if one.when else ""
         condition = _("%(question)s 选了%(among)s才答") % {"question": one.when, "among": among} if among else ""
         lines.append(f"## {one.key} {one.label}")
-        lines.append(" · ".join(filter(None, [kinds[one.kind], one.unit, condition])))
+        lines.append(
+            " · ".join(filter(None, [kinds[one.kind], one.span if one.kind == rules.SCALE else one.unit, condition]))
+        )
         lines += [f"- {number} = {option}" for number, option in enumerate(one.offered, 1)]
         lines.append("")
     return "\n".join(lines)

@@ -8,7 +8,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.models import Counting, Survey
-from mulin.apps.surveys.queries.surveys import questions
+from mulin.apps.surveys.queries.surveys import worded
 from mulin.apps.surveys.rules import agreeing, spending
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import MERGED, K
@@ -106,8 +106,17 @@ def band(label: str, unit: str) -> str:
     return (said % {"n": label.lstrip("≤≥"), "unit": unit}).strip()
 
 
+def _counted_as(label: str, asked: rules.Question) -> str:
+    """What was counted, as it is read: a band with its unit, an end of a scale with its words."""
+    if asked.kind == rules.SCALE:
+        return asked.steps[int(label) - 1]
+    if asked.kind == rules.NUMBER:
+        return band(label, asked.unit)
+    return label if label in asked.options else _(label)  # the yearly survey's options are translated
+
+
 def _line(row: dict[str, Any], asked: rules.Question) -> Line:
-    label = band(row["label"], asked.unit) if asked.kind == rules.NUMBER else row["label"]
+    label = _counted_as(row["label"], asked)
     if row["count"] < 0:
         return Line(label, None, _("人太少，不显示"))
     return Line(label, percent(row["permille"]), doubt(row))
@@ -128,7 +137,7 @@ def _crosses(plain: dict[str, Any], places: dict[str, str], asked: rules.Questio
             heads.append((_("几个小的合起来") if group == MERGED else named, table["n"][at]))
         rows = [
             (
-                band(label, asked.unit) if asked.kind == rules.NUMBER else label,
+                _counted_as(label, asked),
                 [
                     (None if cells[at] < 0 else percent(cells[at]), head)
                     for at, (head, _n) in zip(columns, heads, strict=True)
@@ -174,13 +183,12 @@ def shown(survey: Survey, part: str = "questions") -> list[Shown]:
     """Every question that was counted: of the sample (`questions`), or of who came by themselves (`others`)."""
     crossed = Place.objects.filter(kind__in=COMMUNITIES) if part == "questions" else ()  # only the sample is split
     places = {place.path: place.title for place in crossed}
-    asked = {one.key: (number, one) for number, one in enumerate(questions(survey), 1)}
+    asked = {one.key: (number, one) for number, one in enumerate(worded(survey), 1)}
     notes = {
         rules.MANY: _("可以选几个，所以加起来不止 100%"),
         rules.BUDGET: _("可以选几个，所以加起来不止 100%"),
         rules.AGREE: _("“几乎都”是八成以上；“分成两边”是同意、不同意的都有三成以上。人太少的数不显示"),
         rules.RANK: _("排在最前面的"),
-        rules.SCALE: _("1 很不好，5 很好"),
     }
     found = []
     for plain in survey.published_results.get(part, []):
@@ -190,7 +198,8 @@ def shown(survey: Survey, part: str = "questions") -> list[Shown]:
         if "budget" in plain:
             found.append(Shown(number, one.label, spending.announced(one), n, [], [], first=_first(plain, one)))
             continue
-        note, crosses = notes.get(one.kind, ""), _crosses(plain, places, one)
+        note = one.span if one.kind == rules.SCALE else notes.get(one.kind, "")
+        crosses = _crosses(plain, places, one)
         found.append(Shown(number, one.label, note, n, lines, crosses, verdicts=_verdicts(plain, one)))
     return found
 

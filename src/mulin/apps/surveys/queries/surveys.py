@@ -11,6 +11,7 @@ from typing import Any
 
 from django.conf import settings
 from django.db.models import Case, Count, IntegerField, Q, QuerySet, Value, When
+from django.utils.translation import gettext
 from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.models import Counting, Invitation, PopulationFigure, Survey, SurveyAnswer, SurveyWords
@@ -43,6 +44,13 @@ def _rank(order: Mapping[str, int]) -> Any:
 def questions(survey: Survey) -> list[Question]:
     """Its questions, in order."""
     return [rules.question(plain) for plain in json.loads(survey.questions)]
+
+
+def worded(survey: Survey) -> list[Question]:
+    """Its questions to be read: those of the yearly survey, which nobody typed, in the visitor's language."""
+    if not survey.yearly:
+        return questions(survey)
+    return [replace(one, label=gettext(one.label), options=(*map(gettext, one.options),)) for one in questions(survey)]
 
 
 @dataclass(frozen=True)

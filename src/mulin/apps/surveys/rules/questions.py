@@ -20,7 +20,7 @@ BUDGET, AGREE = "budget", "agree"
 KINDS = (ONE, MANY, SCALE, NUMBER, RANK, TEXT, BUDGET, AGREE)
 SEVERAL = frozenset({MANY, BUDGET})  # any number of options is ticked
 TICKS, SHARES = "ticks", "shares"
-SCALE_TOP = 5
+SCALE_TOP, LONGEST_END = 5, 20
 MOST_QUESTIONS, MOST_OPTIONS, LONGEST_LABEL, LONGEST_TEXT = 40, 20, 200, 2_000
 MOST_LONG = 5  # budgets and lists of statements; each takes much of a page
 LARGEST = 1_000_000
@@ -42,7 +42,8 @@ class Question:
     """One question. `most` limits how many of several; it is asked only when `when` was answered with one of `among`.
 
     Options are numbered from 1, on the screen, on paper and in the stored answer. A budget has the `costs` of its
-    options and the `money` in hundredths of its `unit` (none: yuan), and the `rule` that decides.
+    options and the `money` in hundredths of its `unit` (none: yuan), and the `rule` that decides. A scale has the
+    words of its two `ends`; without them it runs from very bad to very good.
     """
 
     key: str
@@ -56,6 +57,7 @@ class Question:
     costs: tuple[int, ...] = ()
     money: int = 0
     rule: str = ""
+    ends: tuple[str, ...] = ()
 
     @property
     def offered(self) -> list[str]:
@@ -68,6 +70,22 @@ class Question:
         ]
 
     @property
+    def steps(self) -> list[str]:
+        """The steps of a scale as they are offered: both ends in words, so that nobody takes 1 for the best."""
+        low, high = self.ends or (_("很不好"), _("很好"))
+        return [f"1 {low}", *map(str, range(2, SCALE_TOP)), f"{SCALE_TOP} {high}"]
+
+    @property
+    def span(self) -> str:
+        """1 很不方便 … 5 很方便."""
+        return f"{self.steps[0]} … {self.steps[-1]}"
+
+    @property
+    def texts(self) -> tuple[str, ...]:
+        """All its words: the question, then its options or ends."""
+        return (self.label, *(self.ends or self.options))
+
+    @property
     def top(self) -> int:
         """The highest number that can be answered where options or steps are counted."""
         return SCALE_TOP if self.kind == SCALE else len(self.options)
@@ -76,6 +94,8 @@ class Question:
         """As it is stored."""
         unused = () if self.kind == BUDGET else ("costs", "money", "rule")
         facts = {name: value for name, value in asdict(self).items() if name not in unused}
+        if not self.ends:  # the register holds the digest of questions that were stored without them
+            del facts["ends"]
         return {name: list(value) if isinstance(value, tuple) else value for name, value in facts.items()}
 
 
@@ -98,6 +118,8 @@ def check(asked: Question, before: Sequence[Question]) -> None:
             raise Refusal(_("选项要有 2 到 %(n)s 个，一行一个。") % {"n": MOST_OPTIONS})
         if len(set(asked.options)) != len(asked.options):
             raise Refusal(_("有两个选项是一样的。"))
+    both = asked.kind == SCALE and len(asked.ends) == len({*asked.ends} - {""}) == 2
+    need(both or not asked.ends, _("1 分和 5 分是什么意思，两头都要写，不能一样。"))
     if asked.kind == BUDGET:
         need(asked.rule in {TICKS, SHARES}, _("请选按哪种办法定。"))
         costs.check(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
@@ -290,8 +312,3 @@ def is_typo(was: str, now: str) -> bool:
     return bool(now.strip()) and max(len(was), len(now)) - sum(block.size for block in blocks) <= min(
         TYPO, len(was) // 3
     )
-
-
-def steps() -> list[str]:
-    """The steps of a scale as they are offered: both ends in words, so that nobody takes 1 for the best."""
-    return [_("1 很不好"), *map(str, range(2, SCALE_TOP)), _("5 很好")]

@@ -5,8 +5,9 @@ What came later (judged anew, merged, another category, broken again) is not kno
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import datetime
+from functools import cache, partial
 
 from django.db.models import Case, CharField, Exists, F, JSONField, OuterRef, Q, QuerySet, Subquery, Value, When
 from django.db.models.expressions import Combinable
@@ -20,6 +21,8 @@ from mulin.apps.voice.rules.state import Result
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import told
+
+Late = dict[int, tuple[datetime, str]]
 
 
 def _fact(entries: QuerySet[Entry], name: str) -> Subquery:
@@ -57,18 +60,32 @@ def place(until: datetime) -> Combinable:
     return Coalesce(_fact(gone, "from"), F("place_path"), output_field=CharField())
 
 
-def late(until: datetime) -> dict[int, tuple[datetime, str]]:
+def late(until: datetime) -> Late:
     """The threads of the matters that were late then, since when and with whom: their entries up to then, folded."""
-    return once(lambda: _late(until), "late with", until, now=until)
+    return late_at([until])[0]
 
 
-def _late(until: datetime) -> dict[int, tuple[datetime, str]]:
-    running = Round.objects.filter(Q(ended_at=None) | Q(ended_at__gte=until), started_at__lt=until).values("matter")
-    found = {}
-    for thread, lines in told(Entry.objects.filter(thread__matter__in=running, at__lt=until)):
-        state = fold(lines)
-        if state is not None and state.phase in LIVE and state.due is not None and state.due <= until:
-            found[thread] = state.due, state.holder
+def late_at(ends: Sequence[datetime]) -> list[Late]:
+    """`late` at each of these moments, in one question."""
+    together = cache(lambda: _late(ends))
+
+    def at(until: datetime) -> Late:
+        return together()[until]
+
+    return [once(partial(at, until), "late with", until, now=until) for until in ends]
+
+
+def _late(ends: Sequence[datetime]) -> dict[datetime, Late]:
+    then = Q()
+    for until in ends:
+        then |= (Q(ended_at=None) | Q(ended_at__gte=until)) & Q(started_at__lt=until)
+    running = Round.objects.filter(then).values("matter")
+    found: dict[datetime, Late] = {until: {} for until in ends}
+    for thread, lines in told(Entry.objects.filter(thread__matter__in=running, at__lt=max(ends))):
+        for until in ends:
+            state = fold([line for line in lines if line.at < until])
+            if state is not None and state.phase in LIVE and state.due is not None and state.due <= until:
+                found[until][thread] = state.due, state.holder
     return found
 
 

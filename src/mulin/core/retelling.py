@@ -1,0 +1,69 @@
+"""Titles and phrases that Mulin itself wrote down in Chinese, in the visitor's language.
+
+They stand in the register and on paper, so they are stored in Chinese alone. A page recognises them by their form;
+what people typed into their blanks stays as it is.
+"""
+
+from __future__ import annotations
+
+import re
+from datetime import date
+
+from django.utils.translation import gettext, gettext_noop
+
+from mulin.core.language import in_english, short_day
+
+WHOLE = frozenset(
+    {
+        gettext_noop("联名提议开会"),
+        gettext_noop("给代表会议的授权"),
+        gettext_noop("民主评议结果"),
+        gettext_noop("选举新一届居委会"),
+        gettext_noop("会场票箱"),
+        gettext_noop("协调会"),
+    }
+)
+FORMS = (
+    gettext_noop("%(name)s的账（%(first)s至%(last)s）"),
+    gettext_noop("%(name)s的成员名单"),
+    gettext_noop("%(name)s的合同"),
+    gettext_noop("%(name)s：资产和收益"),
+    gettext_noop("%(name)s，%(first)s起的租金"),
+    gettext_noop("%(name)s，%(first)s起的租金，由%(payer)s代交"),
+    gettext_noop("%(group)s换届选举"),
+    gettext_noop("商议：%(name)s"),
+)
+DAYS = {"first": r"\d{4}年\d\d?月\d\d?日", "last": r"\d\d?月\d\d?日"}  # the last day is of the first one's year
+BLANK = re.compile(r"%\\\((\w+)\\\)s")
+PATTERNS = {
+    form: re.compile(BLANK.sub(lambda blank: f"(?P<{blank[1]}>{DAYS.get(blank[1], '.+')})", re.escape(form)))
+    for form in FORMS
+}
+known = set(WHOLE)
+
+
+def register(*phrases: str) -> None:
+    """Add phrases that an app writes down; each is marked with `gettext_noop` where it stands."""
+    known.update(phrases)
+
+
+def _days(blanks: dict[str, str]) -> dict[str, str]:
+    if "first" not in blanks:
+        return {}
+    first, last = ([int(n) for n in re.findall(r"\d+", blanks.get(name, ""))] for name in DAYS)
+    return {"first": short_day(date(*first))} | ({"last": short_day(date(first[0], *last))} if last else {})
+
+
+def retold(text: str) -> str:
+    """In English where Mulin wrote it; anything else as it is."""
+    if not text or not in_english():
+        return text
+    if text in known:
+        return gettext(text)
+    for form, pattern in PATTERNS.items():
+        if found := pattern.fullmatch(str(text)):
+            try:
+                return gettext(form) % (found.groupdict() | _days(found.groupdict()))
+            except ValueError:  # no such day: somebody typed it
+                break
+    return text

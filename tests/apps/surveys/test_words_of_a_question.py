@@ -1,0 +1,48 @@
+"""The ends of a scale are the maker's words; the yearly questions are read in the visitor's language."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from django.utils import translation
+
+from mulin.apps.surveys.answer_form import AnswerForm
+from mulin.apps.surveys.forms import QuestionForm, WordingForm
+from mulin.apps.surveys.models import Survey
+from mulin.apps.surveys.queries.surveys import worded
+from mulin.apps.surveys.rules import questions as rules
+from mulin.apps.surveys.rules import yearly
+from mulin.core.refusals import Refusal
+
+
+def scale(low: str, high: str) -> rules.Question:
+    form = QuestionForm({"kind": "scale", "label": "价钱合适吗？", "low": low, "high": high}, before=[])
+    assert form.is_valid()
+    asked = form.question()
+    rules.check(asked, [])
+    return rules.question(json.loads(json.dumps(asked.plain())))
+
+
+@pytest.mark.parametrize("typed", [False, True])
+def test_a_scale_is_offered_with_its_own_ends(*, typed: bool) -> None:
+    asked = scale("太贵了", "很合适")
+    field = str(AnswerForm(survey=Survey(), questions=[asked], typed=typed)[asked.key].as_field_group())
+    assert field.index("1 太贵了") < field.index("5 很合适")
+    assert "很不好" not in field
+    assert "太贵了" in str(WordingForm(asked=asked))
+
+
+def test_a_scale_has_both_ends_or_the_usual_ones() -> None:
+    assert scale("", "").steps == ["1 很不好", "2", "3", "4", "5 很好"]
+    assert "ends" not in scale("", "").plain()
+    for low, high in (("太贵了", ""), ("好", "好")):
+        with pytest.raises(Refusal, match="两头都要写"):
+            scale(low, high)
+
+
+def test_only_the_yearly_questions_are_translated() -> None:
+    stored = json.dumps([one.plain() for one in yearly.QUESTIONS])
+    with translation.override("en"):
+        assert all(text.isascii() for one in worded(Survey(questions=stored, yearly=1)) for text in one.texts)
+        assert worded(Survey(questions=stored)) == list(yearly.QUESTIONS)

@@ -1,0 +1,40 @@
+"""What Mulin itself wrote down in Chinese is read in English; what people typed is left alone."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from django.utils import translation
+
+import mulin
+from mulin.core import retelling
+from mulin.core.retelling import retold
+
+
+@pytest.mark.parametrize(
+    ("written", "english"),
+    [
+        ("荷塘合作社的账（2019年7月1日至9月30日）", "Accounts of 荷塘合作社, 1 Jul 2019 to 30 Sep 2019"),
+        ("西鱼塘，2019年3月2日起的租金，由老周代交", "Rent for 西鱼塘 from 2 Mar 2019, paid by 老周"),
+        ("100%的合同", "Contract for 100%"),
+        ("一年一问：住在这里怎么样", "Yearly survey: what is it like to live here?"),
+        ("成员名单", "List of members"),
+        ("西鱼塘，2019年2月31日起的租金", "西鱼塘，2019年2月31日起的租金"),
+        ("电梯", "电梯"),
+    ],
+)
+def test_retold_in_english_alone(written: str, english: str) -> None:
+    with translation.override("en"):
+        assert retold(written) == english
+    with translation.override("zh-hans"):
+        assert retold(written) == written
+
+
+def test_every_form_is_still_written_somewhere() -> None:
+    root = Path(mulin.__file__).parent
+    paths = [*root.glob("*/*/actions/*.py"), *root.glob("apps/*/actions.py"), *root.glob("apps/*/models.py")]
+    written = "".join(path.read_text("utf-8") for path in paths)
+    parts = {part for form in (*retelling.FORMS, *retelling.WHOLE) for part in re.split(r"%\(\w+\)s", form)}
+    assert [part for part in parts if part not in written and not part.startswith("起的租金，")] == []
