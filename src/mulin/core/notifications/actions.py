@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
+from functools import cache
+from typing import Any, NamedTuple
 
 from django.db import transaction
-from django.db.models import F, OuterRef, Q, QuerySet, Subquery
+from django.db.models import F, Q, QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -18,7 +19,7 @@ from mulin.core.notifications import ports, rules
 from mulin.core.notifications.models import Notification, Pace, Way, Wish
 from mulin.core.notifications.policies import worked_by
 from mulin.core.people import queries as people
-from mulin.core.people.models import Consent, Person, Purpose
+from mulin.core.people.models import Person, Purpose
 from mulin.core.refusals import Refusal
 
 LONGEST = 300
@@ -36,34 +37,49 @@ class Draft:
     phone: bool = False
 
 
-def _people(*keys: int) -> QuerySet[Person]:
-    """People with their wishes, and when they last took back being rung up: one query."""
-    took_back = Consent.objects.filter(person=OuterRef("pk"), purpose=Purpose.CONTACT, withdrawn_at__isnull=False)
-    latest = took_back.order_by("-withdrawn_at").values("withdrawn_at")[:1]
-    return Person.objects.filter(pk__in=keys).select_related("told_by").annotate(no_since=Subquery(latest))
+class _Reach(NamedTuple):
+    """How somebody wants to be told; `refused` if she took back being rung up or written to after she said so."""
+
+    phone: str
+    way: str
+    pace: str
+    refused: bool
 
 
-def _way(draft: Draft, known: dict[int, Person], now: datetime) -> tuple[str, str]:
+@cache
+def _wishes() -> QuerySet[Person, tuple[Any, ...]]:
+    """People with their wishes, a row for each consent; put together once, as nearly every action tells somebody."""
+    wish = ("told_by__way", "told_by__pace", "told_by__set_at")
+    return Person.objects.values_list("pk", "phone", *wish, "consents__purpose", "consents__withdrawn_at")
+
+
+def _reach(drafts: Iterable[Draft]) -> dict[int, _Reach]:
+    """How the registered people among them are reached, by their keys: one query."""
+    keys = {draft.person.pk for draft in drafts if draft.person}
+    found: dict[int, _Reach] = {}
+    for key, phone, way, pace, set_at, purpose, withdrawn_at in _wishes().filter(pk__in=keys) if keys else ():
+        refused = bool(purpose == Purpose.CONTACT and withdrawn_at and not (set_at and set_at > withdrawn_at))
+        if refused or key not in found:
+            found[key] = _Reach(phone, way or Way.CALL, pace or Pace.ONCE, refused)
+    return found
+
+
+def _way(draft: Draft, known: dict[int, _Reach], now: datetime) -> tuple[str, str]:
     """By which way and at which pace; `none` where nobody can or may be reached."""
     if draft.person is None:
         return (Way.CALL if draft.phone else Way.NONE), Pace.ONCE
-    person: Any = known[draft.person.pk]
-    wish = getattr(person, "told_by", None)
-    way, pace = (wish.way, wish.pace) if wish else (Way.CALL, Pace.ONCE)
+    phone, way, pace, refused = known[draft.person.pk]
     if way in ports.PORTS and ports.port(way) is None:
         way = Way.CALL
-    if way in AT_A_DISTANCE and _said_no(person, wish, draft.number, now):
+    if (
+        way in AT_A_DISTANCE
+        and refused
+        and people.took_back(draft.person, Purpose.CONTACT, now=now, subject=draft.number)
+    ):
         way = Way.VISIT
-    if way in {Way.CALL, Way.SMS} and not person.phone:
+    if way in {Way.CALL, Way.SMS} and not phone:
         way = Way.CALL if draft.phone else Way.VISIT
     return way, pace
-
-
-def _said_no(person: Any, wish: Wish | None, number: str, now: datetime) -> bool:
-    """Whether she took back being rung up or written to, and did not ask for it again since."""
-    if not person.no_since or (wish and wish.set_at > person.no_since):
-        return False
-    return people.took_back(person, Purpose.CONTACT, now=now, subject=number)
 
 
 def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
@@ -82,8 +98,7 @@ def tell(*, app: str, about: str, text: str, drafts: Sequence[Draft], now: datet
 
 def tell_each(*, app: str, said: Sequence[tuple[Draft, str, str]], now: datetime) -> int:
     """The same where each has a subject and a sentence of her own."""
-    asked = {draft.person.pk for draft, _about, _text in said if draft.person}
-    known = {row.pk: row for row in _people(*asked)} if asked else {}
+    known = _reach(draft for draft, _about, _text in said)
     rows = []
     for draft, about, text in said:
         way, pace = _way(draft, known, now)
@@ -109,7 +124,7 @@ def tell_each(*, app: str, said: Sequence[tuple[Draft, str, str]], now: datetime
 def readdress(draft: Draft, *, now: datetime) -> None:
     """Tell what waits under a number to whom it belongs after all, by the way she wants."""
     waiting = Notification.objects.filter(number=draft.number, done_at=None)
-    way, pace = _way(draft, {row.pk: row for row in _people(draft.person.pk)} if draft.person else {}, now)
+    way, pace = _way(draft, _reach([draft]), now)
     if way == Way.NONE:
         waiting.update(person=draft.person, done_at=now, outcome=Notification.Outcome.LAPSED)
     else:
@@ -154,9 +169,9 @@ def link_wechat(*, person: Person, openid: str, by: Viewer, now: datetime) -> Wi
 
 def told(*, numbers: Sequence[str], reached: bool, by: Viewer, now: datetime) -> int:
     """They were rung up or visited: all that waits for whoever spoke is told, or one more try is counted."""
-    rows = Notification.objects.filter(done_at=None, way__in=LISTED).filter(worked_by(by))
+    rows = Notification.objects.filter(worked_by(by), done_at=None, way__in=LISTED)
     named = rows.filter(number__in=numbers)
-    hers = Q(person__in=list(named.exclude(person=None).values_list("person", flat=True)))
+    hers = Q(person__in=set(named.values_list("person", flat=True)) - {None})
     rows = rows.filter(Q(number__in=numbers) | hers)
     done = {"done_at": now, "done_by": by.ref, "outcome": Notification.Outcome.TOLD} if reached else {}
     changed = rows.update(tries=F("tries") + 1, **done)

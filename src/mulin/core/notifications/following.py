@@ -16,6 +16,8 @@ from mulin.core.people.models import Person
 from mulin.core.records.models import Thread
 from mulin.core.refusals import need
 
+_FOLLOWERS = Follow.objects.values_list("person_id", flat=True)
+
 
 def _need(by: Viewer, person: Person) -> None:
     if str(person.uuid) != by.person and not by.can("people.edit", person.place_path):
@@ -42,6 +44,12 @@ def of(numbers: Collection[str]) -> QuerySet[Follow]:
     """Who follows these threads, or one that was merged into them."""
     about = Q(thread__number__in=numbers) | Q(thread__continues_in__in=numbers)
     return Follow.objects.filter(HERE, about).select_related("person", "thread").order_by("pk")
+
+
+def people(number: str) -> list[Person]:
+    """The same of one thread, as people. Most threads have none, so their keys are asked first."""
+    keys = list(_FOLLOWERS.filter(Q(thread__number=number) | Q(thread__continues_in=number)))
+    return list(Person.objects.filter(pk__in=keys, left_on=None).order_by("pk")) if keys else []
 
 
 def hers(viewer: Viewer) -> QuerySet[Follow]:

@@ -98,15 +98,15 @@ def _chain() -> Iterator[int | Finding]:
 def _days() -> Iterator[int | Finding]:
     """Every sealed day: its code again, and the heads still in the register."""
     before = ""
-    for day in Day.objects.order_by("date"):
+    heads = {day: json.loads(day.heads).get(REGISTER) for day in Day.objects.order_by("date")}
+    wanted = Entry.objects.filter(seq__in={head["seq"] for head in heads.values() if head})
+    hashes = dict(wanted.values_list("seq", "hash"))
+    for day, head in heads.items():
         if canon.code(day_text(day.date, day.heads, before)) != day.code:
             yield Finding(day.date.isoformat(), f"{day.date} 的校验码和当日记录对不上")
         before = day.code
-        head = json.loads(day.heads).get(REGISTER)
-        if head and head["seq"]:
-            entry = Entry.objects.filter(seq=head["seq"]).values_list("hash", flat=True).first()
-            if entry != head["head"]:
-                yield Finding(day.date.isoformat(), f"{day.date} 封存的台账第 {head['seq']} 条，如今已不是原样")
+        if head and head["seq"] and hashes.get(head["seq"]) != head["head"]:
+            yield Finding(day.date.isoformat(), f"{day.date} 封存的台账第 {head['seq']} 条，如今已不是原样")
         yield 1
 
 

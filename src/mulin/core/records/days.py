@@ -60,10 +60,12 @@ def seal_day(day: date, *, now: datetime) -> Day:
 def seal_until(today: date, *, now: datetime) -> list[Day]:
     """Seal every day before today on which something was written and no day was sealed yet."""
     sealed_last = Day.objects.order_by("-date").values_list("date", flat=True).first()
-    written_first = Entry.objects.order_by("seq").values_list("at", flat=True).first()
-    if written_first is None:
+    if sealed_last:
+        day = sealed_last + timedelta(days=1)
+    elif written_first := Entry.objects.order_by("seq").values_list("at", flat=True).first():
+        day = local_day(written_first)
+    else:
         return []
-    day = sealed_last + timedelta(days=1) if sealed_last else local_day(written_first)
     sealed = []
     while day < today:
         sealed.append(seal_day(day, now=now))

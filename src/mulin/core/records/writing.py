@@ -22,6 +22,10 @@ from mulin.core.records.numbering import next_number, next_numbers
 
 REGISTER = "register"
 
+# Every action asks these two, so they are put together once; each use filters a copy.
+_LINES = Entry.objects.order_by("seq").values_list("verb", "actor", "on_behalf_of", "at", "payload")
+_HEAD = Chain.objects.filter(name=REGISTER)
+
 
 @dataclass(frozen=True)
 class Line:
@@ -112,8 +116,7 @@ class Writer:
         """Write the gathered entries behind the chain's head."""
         if not self.pending:
             return
-        chain = _chain()
-        seq, head = chain.seq, chain.head
+        seq, head = _lock_head()
         rows = []
         for thread, line in self.pending:
             seq += 1
@@ -142,14 +145,16 @@ class Writer:
                 )
             )
         Entry.objects.bulk_create(rows)
-        chain.seq, chain.head = seq, head
-        chain.save(update_fields=["seq", "head"])
+        _HEAD.update(seq=seq, head=head)
         self.pending.clear()
 
 
-def _chain() -> Chain:
-    """The chain of the register, locked until the transaction ends."""
-    return Chain.objects.select_for_update().get_or_create(name=REGISTER, defaults={"head": canon.GENESIS})[0]
+def _lock_head() -> tuple[int, str]:
+    """Number and hash of the register's last entry, locked until the transaction ends."""
+    for found in _HEAD.select_for_update().values_list("seq", "head"):
+        return found
+    chain, _made = Chain.objects.select_for_update().get_or_create(name=REGISTER, defaults={"head": canon.GENESIS})
+    return chain.seq, chain.head
 
 
 _outer: ContextVar[Writer | None] = ContextVar("mulin_writer", default=None)
@@ -198,6 +203,5 @@ def told(entries: QuerySet[Entry]) -> Iterator[tuple[int, list[Line]]]:
 
 def lines_of(thread: Thread) -> list[Line]:
     """Everything the register says of a thread, oldest first."""
-    rows = Entry.objects.filter(thread=thread).order_by("seq")
-    said = rows.values_list("verb", "actor", "on_behalf_of", "at", "payload")
+    said = _LINES.filter(thread_id=thread.pk)
     return [Line(verb, actor, who, at, json.loads(payload)) for verb, actor, who, at, payload in said]

@@ -25,7 +25,7 @@ LINKS = Prefetch(
     ),
 )
 CHANGING = frozenset({"opened", "linked", "unlinked", "unmerged", "delivered", "explained", "reopened"})
-_READ = (
+_SPEAKERS = Voice.objects.values_list(
     *("thread__number", "state", "speaker__uuid", "speaker__name_key", "speaker__phone", "speaker_group__uuid"),
     *("speaker_name", "speaker_phone"),
 )
@@ -33,7 +33,7 @@ _READ = (
 
 def _known(numbers: Iterable[str]) -> tuple[list[Known], set[str]]:
     """What is known of the speakers of voices, in the order given; and which of the voices were taken back."""
-    rows = Voice.objects.filter(thread__number__in=[*numbers]).values_list(*_READ)
+    rows = _SPEAKERS.filter(thread__number__in=[*numbers])
     found, gone = {}, set()
     for number, state, person, key, registered, unit, called, phone in rows:
         name = key or name_key(called)

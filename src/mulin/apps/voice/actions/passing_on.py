@@ -41,6 +41,12 @@ NOT_TOLD = frozenset(
 
 BARE = frozenset({"opened", "settled", "recounted", "reopened"})  # what stands with these is the title, or a count
 ROOM = 80  # characters of what was written to a step
+_STANDING = (
+    Voice.objects.exclude(state__in=Voice.GONE)
+    .select_related("thread", "speaker")
+    .only("place_path", "speaker_name", "speaker_phone", "thread__number", "speaker__id")
+    .order_by("pk")
+)
 
 
 def _step(line: Line) -> str:
@@ -64,9 +70,8 @@ def drafts(voices: Iterable[Voice]) -> list[Draft]:
 
 
 def _behind(matter: int) -> QuerySet[Voice]:
-    """The voices a matter stands on."""
-    rows = Voice.objects.filter(links__matter_id=matter, links__undone_at__isnull=True)
-    return rows.exclude(state__in=Voice.GONE).select_related("thread", "speaker").order_by("pk")
+    """The voices a matter stands on, with what `drafts` reads of them."""
+    return _STANDING.filter(links__matter_id=matter, links__undone_at__isnull=True)
 
 
 def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
@@ -75,14 +80,15 @@ def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
     if not told:
         return
     voices = list(_behind(matter.pk))
-    followers = {row.person for row in following.of([matter.thread.number])} if matter.thread.public else set()
+    followers = following.people(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
         return
     with translation.override("zh-hans"):
         text = _("“%(title)s”：%(steps)s") % {"title": matter.title, "steps": "".join(map(_step, told))}
     speakers = drafts(voices)
     notifications.tell(app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now)
-    others = [direct.to_person(one) for one in followers - {draft.person for draft in speakers}]
+    spoke = {draft.person for draft in speakers}
+    others = [direct.to_person(one) for one in followers if one not in spoke]
     notifications.tell(app=direct.APP, about=matter.thread.number, text=text, drafts=others, now=writer.now)
 
 

@@ -73,19 +73,19 @@ def project_rounds(matter: Matter, turns: Iterable[Turn]) -> None:
         holds = str(matter.holder.uuid) == turn.unit
         unit = matter.holder if holds else Group.objects.get(uuid=turn.unit)
         columns = round_columns(turn) | {"unit": unit, "place_path": matter.place_path}
-        if not Round.objects.filter(matter=matter, number=turn.number).update(**columns):
+        if not Round.objects.filter(matter_id=matter.pk, number=turn.number).update(**columns):
             Round.objects.create(matter=matter, number=turn.number, **columns)
 
 
 def project(writer: Writer, matter: Matter, state: rules.Matter, known: Collection[Turn] = ()) -> None:
     """Write the columns of a matter, its rounds but those `known` to stand, and the face of its thread."""
-    fresh = columns(state)
+    fresh = {name: value for name, value in columns(state).items() if getattr(matter, name) != value}
     for name, value in fresh.items():
         setattr(matter, name, value)
     if str(matter.holder.uuid) != state.holder:
-        matter.holder = Group.objects.get(uuid=state.holder)
+        matter.holder = fresh["holder"] = Group.objects.get(uuid=state.holder)
     matter.version += 1
-    matter.save(update_fields=[*fresh, "holder", "description", "version"])
+    matter.save(update_fields=[*fresh, "description", "version"])
     project_rounds(matter, (turn for turn in state.rounds if turn not in known))
     thread: Thread = matter.thread
     writer.face(

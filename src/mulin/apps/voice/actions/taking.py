@@ -14,7 +14,7 @@ from mulin.core.refusals import Refusal
 
 def take_voice(number: str) -> Voice:
     """Lock a voice by its number."""
-    voice = locked(Voice, "thread", "place", "spot", "words", "speaker", thread__number=number)
+    voice = locked(Voice, "thread", "speaker", thread__number=number)
     if voice is None:
         raise Http404
     return voice

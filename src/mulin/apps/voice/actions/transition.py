@@ -13,6 +13,7 @@ from mulin.apps.voice.actions.projection import project
 from mulin.apps.voice.actions.unsaid import refuse_doors
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
+from mulin.apps.voice.rules.doors import public_doors
 from mulin.apps.voice.rules.speakers import Mark, marks
 from mulin.apps.voice.rules.state import Round
 from mulin.core.records.locking import locked
@@ -41,7 +42,8 @@ class Transition:
         said = Line(verb, self.writer.by.ref, who, self.writer.now, payload)
         after = rules.step(self.state, said)
         assert after is not None  # noqa: S101  a matter that was opened stays one
-        refuse_doors(payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None))
+        if public_doors(payload):
+            refuse_doors(payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None))
         self.writer.entry(self.matter.thread, verb, payload, on_behalf_of=on_behalf_of)
         self.state = after
         self.said.append(said)
@@ -61,7 +63,7 @@ class Transition:
 
 def take(writer: Writer, number: str) -> Transition:
     """Lock the matter of that number and fold its entries."""
-    matter = locked(Matter, "thread", "holder", "place", thread__number=number)
+    matter = locked(Matter, "thread", "holder", thread__number=number)
     if matter is None:
         raise Http404
     state = rules.fold(writer.lines(matter.thread))

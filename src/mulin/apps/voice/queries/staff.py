@@ -21,7 +21,7 @@ def registered_as(voices: Sequence[Voice]) -> dict[int, list[Person]]:
     signs = {one.pk: (name_key(one.speaker_name), digits(one.speaker_phone)) for one in voices if not one.speaker}
     names = {name for name, phone in signs.values() if name and phone}
     people = defaultdict(list)
-    for person in Person.objects.filter(name_key__in=names).exclude(phone=""):
+    for person in Person.objects.filter(name_key__in=names).exclude(phone="") if names else ():
         people[person.name_key, digits(person.phone)].append(person)
     return {one.pk: [one.speaker] if one.speaker else people[signs[one.pk]] for one in voices}
 

@@ -330,7 +330,10 @@ def step(state: Matter | None, said: Said) -> Matter | None:
         after = replace(after, handover="")
     if said.verb in FOR_A_UNIT and said.actor.startswith("login:") and "resolution" not in said.payload:
         after = replace(after, writers=after.writers | {said.actor})
-    return replace(after, rounds=rounds.track(state, after, said), acceptance=accepting.track(state, after, said))
+    turns, acceptance = rounds.track(state, after, said), accepting.track(state, after, said)
+    if (turns, acceptance) == (after.rounds, after.acceptance):
+        return after
+    return replace(after, rounds=turns, acceptance=acceptance)
 
 
 def fold(entries: Iterable[Said]) -> Matter | None:
