@@ -158,7 +158,7 @@ def scratch(target: Path, files: Path) -> Iterator[None]:
         **plain.get("OPTIONS", {}),
         "cached_statements": 4000,  # the year asks more different things than the 128 that Python keeps prepared
         "init_command": "PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF; PRAGMA recursive_triggers=ON;"
-        "PRAGMA cache_size=-64000; PRAGMA temp_store=MEMORY;",
+        "PRAGMA cache_size=-64000; PRAGMA locking_mode=EXCLUSIVE; PRAGMA temp_store=MEMORY;",
     }
     settings.MEDIA_ROOT = part_files
     try:

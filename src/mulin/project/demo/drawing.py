@@ -26,7 +26,10 @@ class Brush:
         self, left: float, top: float, right: float, bottom: float, colour: str, radius: float = 0
     ) -> None:
         """A rectangle, rounded when asked."""
-        self.draw.rounded_rectangle((left, top, right, bottom), radius, fill=colour)
+        if radius > 4:  # less does not show in the picture that is kept, and takes ten times as long
+            self.draw.rounded_rectangle((left, top, right, bottom), radius, fill=colour)
+        else:
+            self.draw.rectangle((left, top, right, bottom), fill=colour)
 
     def disc(self, x: float, y: float, r: float, colour: str, flat: float = 1.0) -> None:
         """A disc, flattened when asked."""

@@ -87,7 +87,7 @@ def _ground(b: Brush, caption: str) -> float:
     dark = _names(DARK, caption) < len(caption)
     if _names(INDOORS, caption) < len(caption):
         wall, floor = ("#d9c9a8", "#a98d6c") if dark else ("#f1e7d3", "#d2bd9b")
-        b.box(0, 0, width, height, wall)
+        b.box(0, 0, width, 880, wall)
         b.box(0, 880, width, height, floor)
         b.box(0, 610, width, 622, "#cdbb98")
         b.box(0, 868, width, 884, "#9b7f5e")
@@ -97,8 +97,8 @@ def _ground(b: Brush, caption: str) -> float:
         if dark
         else b.chance.choice((("#d5e5e2", "#e9efe6"), ("#e6e4d4", "#f2ecdc"), ("#dfe6df", "#f1efe3")))
     )
-    for band in range(12):
-        b.box(0, band * 75, width, band * 75 + 75, sky[0] if band < 5 else sky[1])
+    b.box(0, 0, width, 375, sky[0])
+    b.box(0, 375, width, 860, sky[1])
     b.disc(b.chance.choice((260, 1320)), 210, 74, "#f3e3b0" if dark else "#f6d9a8")
     for step in range(7):
         left = step * 240 - b.chance.randint(0, 120)

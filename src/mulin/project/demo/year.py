@@ -12,16 +12,17 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions import clocks, intake, judging
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.rules.lateness import STEPS
 from mulin.core.access.actions import issue_card, sign_in_by_card
 from mulin.core.access.viewers import viewer_of
 from mulin.core.gate import PASSER_BY
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import queries
-from mulin.core.notifications.models import Pace, Way
+from mulin.core.notifications.models import HERE, Notification, Pace, Way
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import local_day, midnight, seal_day
 from mulin.project.demo import (
     activities,
     ahead,
@@ -47,7 +48,7 @@ from mulin.project.demo import (
     surveys,
     talks,
 )
-from mulin.project.demo.schedule import day_of
+from mulin.project.demo.schedule import YEAR, day_of
 from mulin.project.demo.stories import Story
 from mulin.project.demo.telling import Stage, Telling, form_key
 from mulin.project.tick import tick
@@ -56,6 +57,7 @@ EVERYDAY = Path(__file__).parent / "everyday"
 CARDS = {"GH": "472905", "XZ": "815037", "YX": "260491"}  # one resident each holds a card with this PIN
 MORNING = timedelta(hours=7, minutes=30)
 AFTER_MIDNIGHT = timedelta(minutes=1)
+EVERY = 14  # nights between two whole ticks; in as many last nights each one is whole
 
 Play = Iterator[datetime]
 
@@ -65,6 +67,7 @@ class Clock:
     """All plays in one order of time; between two days the night's work is done."""
 
     now: datetime
+    today: date
     queue: list[tuple[datetime, int, Play]] = field(default_factory=list)
     count: int = 0
 
@@ -90,8 +93,25 @@ class Clock:
         while local_day(self.now) < local_day(at):
             night = midnight(local_day(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
             self.now = night
-            tick(night)
+            left = (self.today - local_day(night)).days
+            if left < EVERY or left % EVERY == 0 or left == YEAR - 1:
+                tick(night)
+            else:
+                short_night(night)
             progress(night)
+
+
+def short_night(now: datetime) -> None:
+    """The part of the tick whose day shows in the register. What else falls due waits for the next whole one."""
+    today = local_day(now)
+    running = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
+    if any(ends and ends <= now for ends, _paused, _due, _told in running):
+        judging.close_windows(now=now)
+    if any(paused and paused < today for _ends, paused, _due, _told in running):
+        clocks.end_pauses(now=now)
+    if any(due and due <= now and told < len(STEPS) for _ends, _paused, due, told in running):
+        clocks.tell_late(now=now)
+    seal_day(today - timedelta(days=1), now=now)
 
 
 @cache
@@ -109,7 +129,7 @@ def running() -> tuple[Story, ...]:
 def live(stage: Stage, told: Sequence[Story], *, progress: Callable[[datetime], None]) -> None:
     """Let the year pass, up to half past seven on the morning of the day of building."""
     today = stage.today
-    clock = Clock(midnight(day_of(today, 0)))
+    clock = Clock(midnight(day_of(today, 0)), today)
     give_cards(stage, told, now=clock.now)
     for story in told:
         clock.add(Telling(story, stage).play())
@@ -168,21 +188,19 @@ def passing_word(stage: Stage, start: datetime) -> Play:
     """On some Fridays at four the workers of each community ring up or visit whoever waits for news."""
     friday = local_day(start) + timedelta(days=(4 - local_day(start).weekday()) % 7)
     workers = [viewer for name, viewer in sorted(stage.cast.viewers.items()) if name.endswith("-worker")]
-    for worker in workers:  # those over eighty-five like it better when somebody comes
-        for person in stage.people.values():
-            if (
-                person.birth_year
-                and person.birth_year < friday.year - 90
-                and worker.can("people.edit", person.place_path)
-            ):
+    oldest = [one for one in stage.people.values() if one.birth_year and one.birth_year < friday.year - 90]
+    for worker in workers:  # those over ninety like it better when somebody comes
+        for person in oldest:
+            if worker.can("people.edit", person.place_path):
                 notifications.wish(person=person, way=Way.VISIT, address="", pace=Pace.ONCE, by=worker, now=start)
                 stage.done += 1
     while friday < stage.today:
         now = midnight(friday) + timedelta(hours=16)
         yield now
+        waiting = Notification.objects.filter(HERE, done_at=None, way__in=notifications.LISTED)
+        homes = dict(waiting.values_list("number", "place_path"))
         for worker in workers:
-            numbers = [row["first"] for row in queries.waiting(worker)]
-            if numbers:
+            if numbers := [number for number, path in homes.items() if worker.can("people.edit", path)]:
                 notifications.told(numbers=numbers, reached=True, by=worker, now=now)
                 stage.done += 1
         friday += timedelta(days=14 if (stage.today - friday).days < 90 else 28)
