@@ -9,13 +9,14 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.sharing.actions import lapsing, lending, reserving
+from mulin.apps.sharing.actions import lapsing, lending, reserving, waiting
 from mulin.apps.sharing.actions.reserving import Wish
 from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.timebank.models import Help, Skill
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
+from mulin.core.places.models import Facility
 from mulin.core.records.days import ZONE, local_day
 from mulin.core.refusals import Refusal
 from tests.apps.sharing.shelves import DAY, Town, card, facility, own, sound, with_card
@@ -138,3 +139,47 @@ def test_a_worker_asks_for_her_own_residents_at_any_station(town: Town) -> None:
     sent = [desk.post(path, {"reader": who, "first": day}) for who in ("王桂芳", card(town.keeper))]
     assert [answer.status_code for answer in sent] == [302, 422]
     assert Loan.objects.get().person == town.world.wang
+
+
+def told(person: Person) -> str:
+    return Notification.objects.filter(person=person).latest("pk").text
+
+
+def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> None:
+    book, ladder, wang = town.add("老街"), town.add("梯子", kind="tool"), town.world.wang
+    waiting.ask(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
+    agree(town, want(town, ladder, wang, 0))
+    for copy, thing in ((book, "图书"), (ladder, "“梯子”")):
+        assert town.lend(copy, town.world.li, anyway=True).loan
+        assert f"给您留的{thing}现在不在" in told(wang)
+
+
+def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> None:
+    ladder, wang = town.add("梯子", town.village, kind="tool"), town.world.wang
+    (hers,), (his,) = (want(town, ladder, person, 2) for person in (wang, town.keeper))
+    how = {"by": own(town.keeper), "now": town.now}
+    with pytest.raises(Refusal, match="您自己也要借"):
+        waiting.give_up(loan=hers, **how)
+    for loan in (his, hers):
+        waiting.give_up(loan=loan, **how)
+    assert "取消了" in told(wang)
+    assert not Notification.objects.filter(person=town.keeper).exists()
+
+
+def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> None:
+    room, wang = hall(town), town.world.wang
+    agree(town, want(town, room, wang, 1, 9, 11, weeks=3))
+    Facility.objects.filter(name="礼堂").update(ends_on=local_day(town.now) + DAY)
+    with pytest.raises(Refusal, match="不开了"):
+        want(town, room, town.world.li, 2)
+    lapsing.lapse(now=town.now)
+    assert list(Loan.objects.order_by("starts_at").values_list("state", flat=True)) == ["ready", "missed", "missed"]
+    assert "不开了" in told(wang)
+
+
+def test_who_writes_a_promised_thing_off_is_led_to_its_takers(town: Town) -> None:
+    ladder = town.add("梯子", kind="tool")
+    agree(town, want(town, ladder, town.world.wang, 2))
+    sent, desk = {"do": "copy", "copy": ladder.uuid, "state": "broken"}, signed_in("gh-worker", "worker", town.world.gh)
+    page = desk.post(reverse("sharing:edit", args=[ladder.item.uuid]), sent, follow=True).text
+    assert ("后面还有人约好了" in page, "王桂芳" in page) == (True, True)

@@ -111,7 +111,7 @@ class ItemForm(Choosing):
 
     key = TokenField(required=False)
     kind = forms.ChoiceField(label=_("哪一类"), choices=Kind.choices[1:])
-    title = Words(_("名称"), 200, required=True)
+    title = Words(_("名称"), 200, codes.title, required=True)
     author = Words(_("作者"), 120)
     publisher = Words(_("出版社"), 120)
     year = Words(_("出版年"), 20, codes.year)

@@ -112,8 +112,7 @@ def _short(text: str, most: int) -> str:
 
 
 def _title(text: str) -> str:
-    kept = _short(text, 200)
-    return kept[1:-1] if len(kept) > 2 and kept[0] + kept[-1] == "《》" and kept.count("《") == 1 else kept
+    return codes.title(_short(text, 200))
 
 
 def _count(text: str) -> int:

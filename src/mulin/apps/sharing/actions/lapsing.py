@@ -7,6 +7,7 @@ from datetime import date, datetime
 from django.db import transaction
 from django.db.models import F, Q
 from django.utils.functional import Promise
+from django.utils.translation import override
 
 from mulin.apps.sharing.actions import notices
 from mulin.apps.sharing.actions.waiting import close, lock, serve
@@ -21,12 +22,12 @@ State, Why = Loan.State, Loan.Why
 
 def _due(today: date) -> Q:
     unconfirmed = Q(confirm_by__lt=today) | Q(confirm_by__lte=today + NOTICE, reminded=False)
-    ended = Q(due_on__lt=today) | Q(person__left_on__isnull=False)
+    ended = Q(due_on__lt=today) | Q(person__left_on__isnull=False) | Q(item__facility__ends_on__lt=F("due_on"))
     return Q(state__in=WAITING) & (ended | (unconfirmed & Q(due_on__gt=F("confirm_by"))))
 
 
 def lapse(*, now: datetime) -> None:
-    """End what nobody answered, fetched or confirmed, and ask weekly takers in time whether they still come."""
+    """End what nobody answered, fetched or confirmed, or whose room has closed; remind weekly takers."""
     today = local_day(now)
     due = Loan.objects.filter(_due(today))
     for key in sorted(set(due.values_list("item", flat=True))):
@@ -44,6 +45,11 @@ def _step(loan: Loan, today: date, now: datetime) -> str | Promise:
     """Take the step that is due; gives what she is to be told."""
     if loan.person and loan.person.left_on:
         close(loan, State.DROPPED, now, Why.LEFT)
+    elif loan.item.facility and (loan.item.facility.ends_on or date.max) < loan.due_on:
+        with override("zh-hans"):
+            loan.answer = str(notices.CLOSED)
+        close(loan, State.MISSED, now, Why.DECLINED)
+        return notices.MISSED
     elif loan.confirm_by and loan.confirm_by < loan.due_on and not loan.reminded:
         # after a long time switched off she still gets her days to answer
         loan.reminded, loan.confirm_by = True, max(loan.confirm_by, today + NOTICE)

@@ -15,7 +15,7 @@ from mulin.apps.sharing.actions.waiting import close, lock, new_loan, serve, tak
 from mulin.apps.sharing.models import LIVE, WAITING, Copy, Item, Kind, Loan, Station
 from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.stations import need_keeper, terms
-from mulin.apps.sharing.rules.terms import Terms, span, spare
+from mulin.apps.sharing.rules.terms import Terms, span, spare, touches
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.normal import tidy
@@ -185,9 +185,11 @@ def _give(
     loan = waited or new_loan(item, person, station, now)
     others = [one for one in live if one.item_id == item.pk and one is not loan]
     due = promised.due_on if promised else rule.last_day(today)
+    passed_over = []
     if item.kind in (Kind.TOOL, Kind.VEHICLE):
-        free = _free_until(item, others, due, now)
-        against += [] if free else [_("今天已经答应借给别人了。")]
+        if not (free := _free_until(item, others, due, now)):
+            against.append(_("今天已经答应借给别人了。"))
+            passed_over = [one for one in others if one.state == State.READY and touches(one, now, end_of(today), now)]
         due = free or (due if promised else today)
         loan.starts_at, loan.ends_at = now, end_of(due)
     if against and not anyway:
@@ -195,6 +197,8 @@ def _give(
     loan.state, loan.copy, loan.station, loan.from_path = State.OUT, copy, station, copy.place_path
     loan.out_at, loan.due_on, loan.look_out, loan.overruled = now, due, tidy(look), loan.overruled or bool(against)
     loan.save()
+    for one in passed_over:
+        notices.tell(one, notices.GONE, now)
     if waited and item.is_book:
         notices.outdated(loan, now)
     if any(one.state in WAITING for one in others):

@@ -19,6 +19,9 @@ COMING = _("您等的书在%(station)s留好了，社区找一位邻居给您送
 AGREED = _("%(station)s答应了：%(day)s起，%(thing)s给您留着。")
 PARTLY = _("%(station)s答应了：%(day)s起，%(thing)s给您留着。有几天排不开，请看“我借的”，或者打电话问。")
 MISSED = _("%(day)s的%(thing)s没借到：%(why)s。%(answer)s")
+GONE = _("给您留的%(thing)s现在不在%(station)s，先别白跑，来以前请打电话问一问。")
+DROPPED = _("您在%(station)s约的%(thing)s（%(day)s）取消了。不是您的意思的话，请打电话问一问。")
+CLOSED = _("这处场地那时候已经不开了，请另找一处。")
 STILL = _("每周用的%(thing)s，您还来吗？请在%(confirm)s以前告诉%(station)s，不然就让给别人了。")
 
 
@@ -40,7 +43,7 @@ def tell(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM)
         facts = {
             "station": loan.station.facility.name,
             "thing": _("图书") if loan.item.is_book else loan.item,
-            "day": short_day(local_day(loan.starts_at or now)),
+            "day": short_day(local_day(loan.starts_at or loan.asked_at)),
             "due": short_day(loan.due_on),
             "confirm": short_day(loan.confirm_by or loan.due_on),
             "why": loan.get_why_display(),

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from mulin.apps.sharing.actions import notices
-from mulin.apps.sharing.actions.waiting import close, is_hers, lock, need_may_ask, new_loan, take
+from mulin.apps.sharing.actions.waiting import close, is_hers, lock, need_may_ask, need_no_rival, new_loan, take
 from mulin.apps.sharing.models import LIVE, WAITING, Item, Kind, Loan
 from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.stations import VERB, keeps, terms
@@ -92,6 +92,8 @@ def reserve(
             return list(Loan.objects.filter(series=earlier).order_by("starts_at"))
         item = lock(item.pk)
         need(not item.is_book and loans.stock(item), _("这个现在不能借。"))
+        closes = item.facility.ends_on if item.facility else None
+        need(closes is None or spans[-1][1] <= end_of(closes), str(notices.CLOSED))
         rule, live = terms(item, station, today), loans.live(item)
         young = rule.too_young(person.birth_year, today)
         need(not (young and item.kind == Kind.VEHICLE), young)
@@ -173,8 +175,7 @@ def decline(*, loan: Loan, answer: str, by: Viewer, now: datetime) -> None:
         need(tidy(answer), _("请写一句为什么，本人会看到。"))
         need(not loan.item.is_book, _("等书不用答复。"))
         rows = list(_to_come(loan).filter(state=loan.state))
-        own = [one for one in loans.live(loan.item) if is_hers(one.person, by)]
-        need(not any(loans.rivals(one, own, now) for one in rows), _("您自己也要借这一天，请别人来答复。"))
+        need_no_rival(rows, by, now)
         for one in rows:
             one.answer = tidy(answer)
             close(one, State.MISSED, now, Why.DECLINED)

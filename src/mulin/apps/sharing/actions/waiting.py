@@ -94,28 +94,28 @@ def ask(*, item: Item, person: Person, station: Station, by: Viewer, now: dateti
         return Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
 
 
-def serve(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> list[Loan]:
-    """Give the free copies of a locked book to those who wait longest; gives whose turn has come.
+def serve(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> None:
+    """Give the free copies of a locked book to those who wait longest.
 
-    Whoever was promised a copy that has gone since waits again, in her old place.
+    Whoever was promised a copy that has gone since waits again, in her old place, and is told.
     """
     live = loans.live(item) if item.is_book else []
     waiting = [loan for loan in live if loan.state in WAITING]
     if not waiting:
-        return []
+        return
     kept = Copy.objects.filter(item=item, state=Copy.State.KEPT).order_by("pk")
     free = dict(
         kept.exclude(pk__in=[one.copy_id for one in live if one.state == State.OUT]).values_list("pk", "station")
     )
-    for loan in waiting:
+    promised = [loan for loan in waiting if loan.copy_id]
+    for loan in promised:
         if loan.copy_id and free.get(loan.copy_id) == loan.station_id:
             del free[loan.copy_id]
-        elif loan.copy_id:
+        else:
             loan.state, loan.copy, loan.due_on = State.ASKED, None, local_day(now) + WAITS
             loan.save()
             notices.outdated(loan, now)
             _call_off_bringing(loan, now)
-    served = []
     for loan in waiting:
         copy = next((key for key, station in free.items() if station == loan.station_id), None)
         if loan.state == State.ASKED and copy:
@@ -125,8 +125,8 @@ def serve(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> list[Loan]:
             notices.tell(loan, notices.COMING if loan.to_door else notices.HELD, now, by=by)
             if loan.to_door:
                 _bring(loan, now)
-            served.append(loan)
-    return served
+        elif loan.state == State.ASKED and loan in promised:
+            notices.tell(loan, notices.GONE, now, by=by)
 
 
 def serve_all(items: Iterable[int], now: datetime) -> None:
@@ -167,13 +167,27 @@ def close(loan: Loan, state: str, now: datetime, why: str = "") -> None:
     _call_off_bringing(loan, now)
 
 
+def need_no_rival(rows: list[Loan], by: Viewer, now: datetime) -> None:
+    """Insist that the keeper who ends these days of another's request does not want one of them herself."""
+    own = [one for one in loans.live(rows[0].item) if is_hers(one.person, by)] if rows else []
+    need(not any(loans.rivals(one, own, now) for one in rows), _("您自己也要借这一天，请别人来答复。"))
+
+
 def give_up(*, loan: Loan, by: Viewer, now: datetime, whole: bool = False) -> None:
-    """She no longer wants it: that one day, or with `whole` every day of the request that is still to come."""
+    """She no longer wants it: that one day, or with `whole` every day of the request that is still to come.
+
+    Where a keeper says so for her, she is told.
+    """
     with transaction.atomic():
         loan = take(loan, by, now, hers_too=True)
         rows = Loan.objects.filter(series=loan.series, state__in=WAITING)
-        for one in rows if whole else rows.filter(pk=loan.pk):
+        ended = list(rows if whole else rows.filter(pk=loan.pk))
+        if not is_hers(loan.person, by):
+            need_no_rival(ended, by, now)
+        for one in ended:
             close(one, State.DROPPED, now)
-        if not rows.all().exists():
-            notices.outdated(loan, now)
+        if ended:
+            if not rows.all().exists():
+                notices.outdated(loan, now)
+            notices.tell(loan, notices.DROPPED, now, by=by)
         serve(loan.item, now)

@@ -10,13 +10,14 @@ from uuid import UUID
 from django.contrib import messages
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions import cataloguing
 from mulin.apps.sharing.actions.cataloguing import Facts, facts_of
 from mulin.apps.sharing.forms import CopyForm, ItemForm, LabelsForm, ScanForm
-from mulin.apps.sharing.models import Copy, Item, Station
+from mulin.apps.sharing.models import Copy, Item, Loan, Station
 from mulin.apps.sharing.queries import catalogue, scanning, stations
 from mulin.apps.sharing.rules import codes
 from mulin.apps.sharing.rules.classes import CLASSES
@@ -137,6 +138,10 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
             cataloguing.change_copy(copy=copy, state=data["state"] or copy.state, barcode=barcode, by=viewer, now=now)
             messages.success(request, _("记好了。"))
             _warn_of_twin(request, copy.pk)
+            unusable = data["state"] not in ("", Copy.State.KEPT) and not item.is_book
+            if unusable and item.loans.filter(state=Loan.State.READY).exists():
+                messages.warning(request, _("后面还有人约好了。到时候借不成的话，请按“不能借”告诉本人。"))
+                return redirect(f"{reverse('sharing:loans', args=[copy.home.uuid])}?pile=agreed")
             return redirect("sharing:edit", uuid)
     context = {"station": copies[0].home, "item": item, "form": form, "one": one, "copies": copies, "classes": CLASSES}
     return render(request, "sharing/edit.html", context, status=status(request))

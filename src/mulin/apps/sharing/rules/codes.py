@@ -6,6 +6,7 @@ import re
 
 from django.utils.translation import gettext as _
 
+from mulin.core.places.normal import tidy
 from mulin.core.refusals import Refusal, need
 from mulin.core.typed import arabic, plain
 
@@ -75,6 +76,16 @@ def need_isbn(text: str) -> str:
     if re.fullmatch(r"\d\.\d+E\+?\d+", code):
         raise Refusal(_("表格软件把书号变成了“%(text)s”。请把这一列设成“文本”格式，重新填。") % {"text": code})
     raise Refusal(_("书号“%(text)s”不对：位数或者最后一位对不上。请照书再看一遍，也可以空着。") % {"text": text[:40]})
+
+
+def title(text: str) -> str:
+    """A title without the marks that were typed around it.
+
+    >>> title("《红楼梦》"), title("《茶经》译注")
+    ('红楼梦', '《茶经》译注')
+    """
+    kept = tidy(text)
+    return kept[1:-1] if len(kept) > 2 and kept[0] + kept[-1] == "《》" and kept.count("《") == 1 else kept
 
 
 def year(text: str) -> int | None:
