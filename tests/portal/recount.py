@@ -65,6 +65,8 @@ class Recount:
         for one in Voice.objects.all():
             if self.within(one.heard_at) and one.state != "mistake":
                 self.add("closed-at-once", one.place_path, one.state not in {"waiting", "linked"})
+            if self.within(one.recorded_at + DAY) and one.state != "mistake":
+                self.add("left-waiting", one.place_path, one.state == "waiting")
 
     def care(self):
         pairs = [one for one in Pair.objects.order_by("pk") if self.by_the_end(one.began_at)]

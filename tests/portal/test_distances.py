@@ -190,7 +190,8 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     for path in ("", *(f"{one.key}/" for one in every), "nearby/rows/"):
         assert len(questions(lambda path=path: Client().get(f"/distances/{path}").content)) <= 12
     assert Client().get("/distances/helped/rows/").status_code == 404
-    assert f"{n}件里有{good}件" in "".join(text_of(Client().get("/distances.pdf").content).split())
+    wall = "".join(text_of(Client().get("/distances.pdf").content).split())
+    assert all(words in wall for words in (f"{n}件里有{good}件", "有6条当场答复", "有6条过了一天", "共1页"))
     assert figures.named("distance-answered").ask("BG/", MARCH, APRIL) == round(100 * good / n)
 
     shown = page("respect")

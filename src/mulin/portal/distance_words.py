@@ -116,7 +116,7 @@ class Told:
         if not (self.cell and self.one.chance):
             return ""
         ends = dict(zip(("low", "high"), self.cell.interval or (), strict=False))
-        return _("算上碰巧，在 %(low)s 到 %(high)s 之间。") % ends if ends else _("份数太少，只能看个大概。")
+        return _("有误差，大约在 %(low)s 到 %(high)s 之间。") % ends if ends else _("份数太少，只能看个大概。")
 
     @property
     def ground(self) -> str:
@@ -149,7 +149,7 @@ class Told:
         """Who wrote the answers down, and how fast they came."""
         cell = self.cell or Sum()
         noted = _("%(n)s%% 的回答是工作人员替本人记的。") % {"n": Rate(cell.noted, cell.n).percent}
-        rushed = _("有 %(n)s 份是一小时里从同一个人或者同一个社区连着进来的。") % {"n": cell.rushed}
+        rushed = _("有 %(n)s 份是一小时里连着进来的，出自同一位工作人员或者同一个社区。") % {"n": cell.rushed}
         return joined([noted if cell.noted else "", rushed if cell.rushed else ""])
 
     @cached_property
@@ -179,6 +179,11 @@ class Part:
     title: Text
     lead: Told
     others: list[Told]
+
+    @property
+    def caveats(self) -> str:
+        """The sentences without which the first is not printed."""
+        return joined([told.sentence for told in self.others if told.one.caveat and told.cell])
 
 
 def parts(book: Book, place: str) -> list[Part]:

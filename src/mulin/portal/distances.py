@@ -30,7 +30,7 @@ from mulin.core.records.models import Measured, Thread
 from mulin.core.records.queries import latest_day
 from mulin.engines.typeset import Block, Heading, Paragraph, Point, Points, Poster
 from mulin.portal.addresses import address
-from mulin.portal.distance_words import Told, amount, joined, month_name, parts
+from mulin.portal.distance_words import Part, Told, amount, joined, month_name, parts
 
 ROWS = 20
 UNTOLD = "-"
@@ -184,13 +184,13 @@ def rows(request: Request, key: str) -> HttpResponse:
     return render(request, "portal/distance_rows.html", context)
 
 
-def _wall(told: list[Told]) -> Iterator[Block]:
+def _wall(eight: list[Part]) -> Iterator[Block]:
     """What the four outcomes have in common is said once, so that the print stays large."""
-    counted = [one for one in told if one.one.heading in DISTANCES]
+    counted = [(part.lead, part.caveats) for part in eight if part.key in DISTANCES]
     yield Points(
-        [Point(one.sentence, joined([one.of, one.silent, one.days, one.before, one.cautions])) for one in counted]
+        [Point(it.sentence, joined([it.of, it.silent, it.days, it.before, it.cautions, more])) for it, more in counted]
     )
-    asked = [one for one in told if one.one.heading not in DISTANCES]
+    asked = [part.lead for part in eight if part.key not in DISTANCES]
     yield Heading(_("四样感受：一年问一次的"))
     if same := next((one for one in asked if one.cell), None):
         yield Points([Point(one.sentence, joined([one.of, one.doubt, one.before])) for one in asked])
@@ -204,13 +204,12 @@ def _wall(told: list[Told]) -> Iterator[Block]:
 def sheet(request: Request) -> HttpResponse:
     """The eight sentences on one sheet for the wall."""
     book, place, _wanted = _open(request)
-    told = [one.lead for one in parts(book, place.path)]
     day = latest_day()
     poster = Poster(
         community=place.title,
         kind=month_name(book.month),
         title=str(TITLE),
-        blocks=list(_wall(told)),
+        blocks=list(_wall(parts(book, place.path))),
         day=timezone.localdate(),
         phone=duty_phone(place, book.top),
         link=request.build_absolute_uri(f"{reverse('distances')}?place={place.path}"),
@@ -227,13 +226,16 @@ def _pieces(span: news.Span) -> Iterator[news.Piece]:
     """Once a year, in the first issue after December was kept."""
     kept = Measured.objects.filter(month__month=12, turn=0, counted_at__gt=span.since, counted_at__lte=span.until)
     if month := kept.order_by("-month").values_list("month", flat=True).first():
-        told = [one.lead for one in parts(Book(month, definitions.holding(month)), span.path)]
-        if any(one.cell for one in told):
+        eight = parts(Book(month, definitions.holding(month)), span.path)
+        if any(part.lead.cell for part in eight):
             yield news.Piece(
                 key=f"distances:{month.year}",
                 section=news.DEEDS,
                 title=f"{month.year}年，{TITLE}",
-                text=(*(joined([one.sentence, one.ground]) for one in told), str(NOBODY_TYPED)),
+                text=(
+                    *(joined([it.lead.sentence, it.lead.ground, it.lead.written, it.caveats]) for it in eight),
+                    str(NOBODY_TYPED),
+                ),
                 weight=8,
                 place_path=span.path,
                 link=f"{reverse('distances')}?place={span.path}",

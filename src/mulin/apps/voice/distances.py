@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice.actions.intake import HEARING
 from mulin.apps.voice.models import Evaluation, Round, Voice
 from mulin.apps.voice.queries.rates import JUDGED
 from mulin.apps.voice.rules.state import Result
@@ -47,6 +48,12 @@ def _closed_at_once(span: Span) -> Iterator[Case]:
         yield Case(path, int(state in {Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN}))
 
 
+def _left_waiting(span: Span) -> Iterator[Case]:
+    rows = Voice.objects.filter(recorded_at__gte=span.start - HEARING, recorded_at__lt=span.end - HEARING)
+    for path, state in rows.exclude(state=Voice.State.MISTAKE).values_list("place_path", "state"):
+        yield Case(path, int(state == Voice.State.WAITING))
+
+
 def register() -> None:
     """Name the figures, and who spoke."""
     taking_part.register("voice", lambda span: _heard(span).values_list("speaker", flat=True))
@@ -77,6 +84,7 @@ def register() -> None:
             nobody=_("没有人评过。"),
             how=_("只有反映人能说解决了，办事的单位不能。只作了解释的、后来又坏了的，都算没有解决。"),
             count=_solved,
+            caveat=True,
             shape=Shape.SUMMED,
             chance=True,
             rows="threads",
@@ -86,11 +94,26 @@ def register() -> None:
             key="closed-at-once",
             heading="voice",
             title=_("没有立成事项的话"),
-            sentence=_("每 100 条民声，有 %(n)s 条当场答复、转给别处或者收回了，不在上面的数里。"),
+            sentence=_("每 100 条民声，有 %(n)s 条当场答复、转给别处或者收回了，没有立成事项。"),
             of=THINGS,
             nobody=_("没有人说过什么。"),
-            how=_("这些话没有期限，也没有人评。把难办的都当场打发掉，上面的数会好看，这个数就会变大。"),
+            how=_("这些话没有期限，也没有人评。把难办的都当场打发掉，答复和解决的数会好看，这个数就会变大。"),
             count=_closed_at_once,
+            caveat=True,
+            shape=Shape.SUMMED,
+            chance=True,
+            doors=WAITING,
+        ),
+        Definition(
+            key="left-waiting",
+            heading="voice",
+            title=_("搁着没有人理的话"),
+            sentence=_("每 100 条民声，有 %(n)s 条过了一天，到月底还没有人理。"),
+            of=THINGS,
+            nobody=_("没有人说过什么。"),
+            how=_("一条民声算在记下它一天以后的那个月。把难办的搁着不立事项，答复和解决的数会好看，这个数就会变大。"),
+            count=_left_waiting,
+            caveat=True,
             shape=Shape.SUMMED,
             chance=True,
             doors=WAITING,

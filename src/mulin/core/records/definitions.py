@@ -125,6 +125,8 @@ class Definition:
     ----------
     heading, lead
         One of `DISTANCES` or `OUTCOMES`, and whether this is its first sentence.
+    caveat
+        It shows how the first sentence could be dressed up, so the wall and the newspaper print it with that.
     sentence, of, silent, nobody, how
         The figure in words, with `%(n)s`; how many of how many; who is silent, with `%(n)s`; what is said where there
         is nothing to count; and how it is counted.
@@ -154,6 +156,7 @@ class Definition:
     count: Callable[[Span], Iterable[Case]]
     silent: Text = ""
     lead: bool = False
+    caveat: bool = False
     shape: Shape = Shape.STANDING
     months: int = 1
     chance: bool = False
