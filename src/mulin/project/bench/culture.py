@@ -1,4 +1,4 @@
-"""A large draw checked by the script from the wall, and a roll written to the register."""
+"""A large draw checked by the script from the wall, a roll written to the register, and films beside the desk."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from mulin.engines.sample.lots import SCRIPT
 from mulin.project.bench import Figure, Options
 from mulin.project.bench.pages import town
 
-TITLE = "Culture: a draw of 10,000 checked by the printed script; a roll of 40 written"
+TITLE = "Culture: a draw of 10,000 checked by the printed script; a roll of 40 written; thirty phones watching a film"
 CODES, PLACES, WORDS, DAY = 10_000, 4000, "活到老学到老", "MGSW-HEM3-20E7"
 
 
 def run(options: Options) -> Iterator[Figure]:
-    """Measure; the roll in a database of its own, which goes afterwards."""
+    """Measure; the roll and the desk in a database of their own, which goes afterwards."""
     rounds = 3 if options.quick else 9
     yield from draw(rounds)
     with ExitStack() as stack:
@@ -34,11 +34,12 @@ def run(options: Options) -> Iterator[Figure]:
             url = os.environ.get("DATABASE_URL") or stack.enter_context(Server.started()).url
         town.at(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
         stack.callback(town.leave)
-        from mulin.project.bench.pages import activities  # noqa: PLC0415
+        from mulin.project.bench.pages import activities, phones  # noqa: PLC0415
         from mulin.project.demo import build  # noqa: PLC0415
 
         build.make_tables()
         yield from activities.roll(3 * rounds)
+        yield from phones.watching(rounds // 3)
 
 
 def _children_s() -> float:
