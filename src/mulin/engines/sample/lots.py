@@ -10,31 +10,31 @@ from typing import NamedTuple
 SCRIPT = r"""# python3 draw.py draw.txt
 # draw.txt: the sentence, the day's code, the places,
 # then one line for each code: code people slips
-import hashlib
 import sys
-
-def sha(text):
-    return hashlib.sha256(text.encode()).hexdigest()
+from hashlib import sha256
 
 with open(sys.argv[1], encoding="utf-8-sig") as file:
-    lines = [line.split() for line in file if line.strip()]
-[words], [day], [places], *rows = lines
-rows.sort()
-print("list", sha("\n".join(map(" ".join, rows))))
+    words, day, places, *cells = file.read().split()
+rows = list(zip(cells[::3], cells[1::3], cells[2::3]))
+text = "\n".join(sorted(map(" ".join, rows)))
+said = ["list " + sha256(text.encode()).hexdigest()]
 
 def lowest(row):
-    code, people, slips = row
-    numbers = range(1, int(slips) + 1)
-    return min(sha(f"{words}\n{day}\n{code}\n{n}")
-               for n in numbers)
+    slip = f"{words}\n{day}\n{row[0]}\n"
+    low, n = sha256(f"{slip}1".encode()).digest(), int(row[2])
+    while n > 1:
+        low = min(low, sha256(f"{slip}{n}".encode()).digest())
+        n -= 1
+    return low
 
 left = int(places)
 for code, people, slips in sorted(rows, key=lowest):
-    if int(people) <= left:
+    if left and int(people) <= left:
         left -= int(people)
-        print(code, "in")
+        said.append(code + " in")
     else:
-        print(code, "waits")
+        said.append(code + " waits")
+print("\n".join(said))
 """
 
 
