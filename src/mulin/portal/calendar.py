@@ -15,8 +15,10 @@ from operator import attrgetter
 from django.db.models import Q, QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import render
+from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from icalendar import Event
 
@@ -32,6 +34,7 @@ from mulin.core.pages import Request, page
 from mulin.core.places.models import Place
 from mulin.core.places.queries import communities, street
 from mulin.core.records.days import local_day, midnight
+from mulin.core.records.fragment_cache import built
 from mulin.core.records.models import CalendarDay
 from mulin.portal.page_cache import cached_page, cached_rows
 from mulin.portal.preferences import shared
@@ -100,18 +103,18 @@ def _free(first: date, last: date) -> Iterator[Happening]:
         yield Happening(row.day, _(row.name) if row.name else "", _("上班") if row.works else _("放假"))
 
 
-def happenings(
-    viewer: Viewer, first: date, last: date, *, within: str = "", now: datetime | None = None
-) -> list[Happening]:
-    """What happens from a day up to another, which is not counted, in order; of a day first what has no hour."""
-    found = [
+def _business(viewer: Viewer, first: date, last: date, within: str) -> list[Happening]:
+    """All but the activities: few rows, and some of them not for everybody."""
+    return [
         *_free(first, last),
         *map(_election, elections.days(midnight(first), midnight(last), within)),
-        *map(_occasion, occasions.between(midnight(first), midnight(last), now=now or midnight(first), within=within)),
         *map(_last_day, _surveys(viewer, first, last, within)),
         *(_meeting(row, within) for row in meetings.between(viewer, midnight(first), midnight(last), within=within)),
     ]
-    return sorted(found, key=_order)
+
+
+def _activities(first: date, last: date, within: str, now: datetime) -> list[Happening]:
+    return [_occasion(row) for row in occasions.between(midnight(first), midnight(last), now=now, within=within)]
 
 
 def _order(one: Happening) -> tuple[date, bool, datetime | None]:
@@ -155,18 +158,22 @@ def calendar(request: Request) -> HttpResponse:
     today, places = local_day(timezone.now()), list(communities())
     first, place = _month(request.GET.get("month", ""), today), _asked_place(request, places)
     after = (first + timedelta(days=32)).replace(day=1)
-    found = happenings(request.viewer, first, after, within=place.path if place else "", now=timezone.now())
-    days = [(day, list(there)) for day, there in groupby(found, key=attrgetter("day"))]
-    over = [row for row in days if row[0] < today] if first <= today < after else []
+    within = place.path if place else ""
+    business = _business(request.viewer, first, after, within)
+
+    def draw() -> SafeString:
+        found = sorted(business + _activities(first, after, within, timezone.now()), key=_order)
+        days = [(day, list(there)) for day, there in groupby(found, key=attrgetter("day"))]
+        over = [row for row in days if row[0] < today] if first <= today < after else []
+        return render_to_string("portal/calendar_month.html", {"days": days[len(over) :], "over": over, "today": today})
+
     context = {
-        "days": days[len(over) :],
-        "over": over,
+        "month": built(f"calendar.{first}.{within}.{today}.{business!r}", draw),  # shared by all who may see the same
         "first": first,
         "before": first - A_DAY,
         "after": after,
         "places": places,
         "place": place,
-        "today": today,
         "feed": request.build_absolute_uri(reverse("calendar-feed")),
     }
     return render(request, "portal/calendar.html", context)
