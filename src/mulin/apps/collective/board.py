@@ -76,7 +76,7 @@ def plain(row: Contract, paid: Mapping[date, int], known: Mapping[str, list[Pric
         "others": len(others),
         "long": rent.is_long(terms),
         "too_long": rent.is_too_long(terms),
-        "owed": rent.balance(queries.dues(row), paid, rent.public_by(today)).owed,
+        "owed": queries.owed(row, paid, rent.public_by(today)),
         "paid": sum(paid.values()),
         "day": today.isoformat(),
     }
@@ -92,7 +92,7 @@ def leases(books: Books, today: date) -> list[Plain]:
     shown = Q(ends_on__gte=today) | Q(next_due__isnull=False)
     rows = list(books.contracts.filter(shown).exclude(state="dropped").select_related("thread").order_by("pk"))
     paid, known = queries.paid_by_thread(books), prices(rows, today)
-    return [plain(row, paid.get(row.thread_id, {}), known, today) for row in rows]
+    return [plain(row, paid[row.thread_id], known, today) for row in rows]
 
 
 def whole(books: Books, first: date, last: date, today: date) -> Plain:

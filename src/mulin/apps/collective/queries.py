@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from datetime import date, timedelta
 
 from django.db.models import Exists, OuterRef, Q, QuerySet, Sum
 
-from mulin.apps.collective.models import RENT, Books, Contract, Stake, Statement
+from mulin.apps.collective.models import Books, Contract, Stake, Statement
 from mulin.apps.collective.rules import law, rent
 from mulin.core.records.models import Money
 
@@ -43,17 +44,23 @@ def paid(row: Contract) -> dict[date, int]:
 
 def paid_by_thread(books: Books) -> dict[int, dict[date, int]]:
     """The same for all contracts of a group, by the key of their thread."""
-    found: dict[int, dict[date, int]] = {}
-    for thread, about, fen in (
-        lines(books).filter(kind=RENT).values_list("thread", "about").annotate(Sum("fen")).order_by()
-    ):
-        found.setdefault(thread, {})[date.fromisoformat(about)] = int(fen)
+    found: dict[int, dict[date, int]] = defaultdict(dict)
+    rents = Money.objects.filter(thread__contract__books=books.pk)
+    for thread, about, fen in rents.values_list("thread", "about").annotate(Sum("fen")).order_by():
+        found[thread][date.fromisoformat(about)] = int(fen)
     return found
 
 
 def next_due(row: Contract, came: Mapping[date, int]) -> date | None:
     """The first due day that is not paid in full."""
     return next((one.day for one in rent.unpaid(dues(row), came)), None)
+
+
+def owed(row: Contract, came: Mapping[date, int], day: date) -> int:
+    """What was due by a day and has not come. Nothing before `next_due` is open."""
+    if row.next_due is None or row.next_due > day:
+        return 0
+    return rent.balance(rent.dues(row.terms, row.next_due), came, day).owed
 
 
 def ending(rows: QuerySet[Contract], today: date) -> QuerySet[Contract]:

@@ -59,9 +59,8 @@ def remarks(whole: Sheet, mapped: Mapped) -> list[str]:
 
 
 def _short(text: str, most: int) -> str:
-    need(
-        len(kept := tidy(text)) <= most, _("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": most, "now": len(kept)}
-    )
+    if len(kept := tidy(text)) > most:
+        raise Refusal(_("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": most, "now": len(kept)})
     return kept
 
 
@@ -124,7 +123,7 @@ class AssetsImport(_OfBooks):
         self.rows: dict[Books, list[Asset]] = defaultdict(list)
         self.seen: set[object] = set()
         cells = [line.cells[mapped["area"]].text for line in sheet.lines] if "area" in mapped else []
-        units = {unit for text in cells if (unit := measures.area_unit(text))}
+        units = {unit for text in set(cells) if (unit := measures.area_unit(text))}
         named = measures.area_unit(sheet.head[mapped["area"]]) if cells else None
         self.unit: Decimal | None = named if units <= {named} else None  # beside another unit a bare figure is in doubt
         plan = super().check(sheet, mapped, progress)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
+from functools import lru_cache
 from typing import TypeVar
 
 from django.utils.translation import gettext as _
@@ -64,16 +65,19 @@ def kind(text: str, name: str) -> str:
     return found or _one_of(text, {code.value: pattern for code, pattern in _KINDS.items()}, Kind.choices)
 
 
+@lru_cache(maxsize=64)
 def state(text: str) -> str:
     """How it is used."""
     return _one_of(text, {code.value: pattern for code, pattern in _STATES.items()}, State.choices)
 
 
+@lru_cache(maxsize=64)  # a column repeats a few words
 def months(text: str) -> int:
     """Every how many months the rent is paid."""
     return _one_of(text, _MONTHS, Contract.MONTHS)
 
 
+@lru_cache(maxsize=64)
 def found(text: str) -> str:
     """How the tenant was found."""
     return _one_of(text, {code.value: pattern for code, pattern in _FOUND.items()}, Found.choices)

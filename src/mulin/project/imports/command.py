@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import gc
 import sys
 from collections.abc import Callable
 from functools import partial
@@ -62,11 +61,11 @@ def run(args: argparse.Namespace) -> int:
     With mistakes nothing is written, or the good rows with `--good-rows`.
     """
     prepare()
-    gc.set_threshold(
-        200_000
-    )  # a long list makes millions of objects that stay: a fifth of the time went to tracing them
+    from mulin.project.imports.lists import seldom_collecting  # noqa: PLC0415
+
     try:
-        return _run(args)
+        with seldom_collecting():
+            return _run(args)
     except BadTable as bad:
         sys.stdout.write(f"读不了：{bad}\n")
         return 2

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+import gc
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
@@ -127,6 +129,21 @@ def meant(kind: Kind, head: tuple[str, ...]) -> Kind | None:
     return best if fit(best) > max(fit(kind), len(found[kind.code])) else None
 
 
+SELDOM = 200_000  # new objects between two collections
+
+
+@contextmanager
+def seldom_collecting() -> Iterator[None]:
+    """A long list makes millions of objects that stay; a fifth of the time would go to tracing them."""
+    before = gc.get_threshold()
+    gc.set_threshold(SELDOM)
+    try:
+        yield
+    finally:
+        if before[0] != SELDOM:  # else whoever set it sets it back
+            gc.set_threshold(*before)
+
+
 def bring_in(
     kind: Kind,
     sheet: Sheet,
@@ -146,7 +163,7 @@ def bring_in(
     With `leave_out` what is wrong stays out and the rest is written; `wrong` is what is known to be wrong already. What
     was written is kept with `source`, so that it can be undone. When `sheet` is a part of a list, `whole` is all of it.
     """
-    with transaction.atomic():
+    with seldom_collecting(), transaction.atomic():
         list(Place.objects.select_for_update(no_key=True).filter(kind=PlaceKind.STREET))
         job = kind.make(by=by, now=now, community=community)
         if whole is not None and isinstance(job, PeopleImport | VoicesImport):

@@ -36,7 +36,8 @@ class Inventory:
         if where:
             there = [row for row in found if name_key(row.where) == name_key(where)]
             found = there or [row for row in found if not row.where]
-        need(len(found) <= 1, _("叫“%(name)s”的资产不止一项，请写编号。") % {"name": name})
+        if len(found) > 1:
+            raise Refusal(_("叫“%(name)s”的资产不止一项，请写编号。") % {"name": name})
         return found[0] if found else None
 
     def named(self, text: str) -> Asset:

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from itertools import takewhile
 
-from django.utils.text import Truncator
-from django.utils.translation import gettext as _
+from django.db.models import F
+from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.actions.keeping import Held, keeping
@@ -36,9 +36,8 @@ class Lettings:
         self.books, self.today = books, today
         self.board = [office.holder_name for office in officers(books.group, today)]
         self.of: dict[int, list[Contract]] = defaultdict(list)
-        signed = books.contracts.filter(state=State.SIGNED).select_related("thread").in_bulk()
-        for contract, asset in books.contracts.filter(state=State.SIGNED).values_list("pk", "assets"):
-            self.of[asset].append(signed[contract])
+        for row in books.contracts.filter(state=State.SIGNED).annotate(asset=F("assets")).select_related("thread"):
+            self.of[row.asset].append(row)
 
     def admit(self, row: Contract, assets: Sequence[Asset]) -> None:
         """Refuse what cannot be; else fill in what follows from the assets, and count them as taken."""
@@ -54,7 +53,7 @@ class Lettings:
         kinds = {asset.kind for asset in assets}
         row.books, row.place_path = self.books, self.books.place_path
         if row.pk is None:
-            row.what = Truncator("、".join(asset.name for asset in assets)).chars(120)
+            row.what = _cut("、".join(asset.name for asset in assets), 120)
             row.kind = kinds.pop() if len(kinds) == 1 else ""
             row.area = sum(asset.area for asset in assets) if all(asset.area for asset in assets) else 0
         named = (name for name in self.board if len(name_key(name)) > 1 and name_key(name) in name_key(row.tenant))
@@ -67,13 +66,18 @@ class Lettings:
             farmed = all(asset.kind in {Asset.Kind.LAND, Asset.Kind.POND} for asset in assets)
             need(farmed and self.books.has_members, _("只有村里的土地和水面才有家庭承包。"))
         elif row.ground == Ground.BEFORE:
-            said = _("这里从%(day)s起记账，以后签的合同不能当作旧合同登记：请起草，等决议生效再签。")
-            need((row.signed_on or row.starts_on) <= self.books.opened_on, said % {"day": day(self.books.opened_on)})
+            if (row.signed_on or row.starts_on) > self.books.opened_on:
+                said = _("这里从%(day)s起记账，以后签的合同不能当作旧合同登记：请起草，等决议生效再签。")
+                raise Refusal(said % {"day": day(self.books.opened_on)})
         else:
             said = _("租期不能超过二十年（《民法典》第 705 条），最晚到%(day)s。")
             latest = rent.last_day(row.starts_on, rent.LONGEST_YEARS)
             need(not rent.is_too_long(row.terms), said % {"day": day(latest)})
             need(all(asset.state != Asset.State.GONE for asset in assets), _("已经处置的资产不能出租。"))
+
+
+def _cut(text: str, most: int) -> str:
+    return text if len(text) <= most else f"{text[: most - 1]}…"
 
 
 def _overlap(asset: Asset, *both: Contract) -> str:
@@ -125,7 +129,9 @@ def write(*, books: Books, contracts: Sequence[Written], by: Viewer, now: dateti
             row.thread = thread
         Contract.objects.bulk_create(rows, batch_size=200)
         link = Contract.assets.through
-        link.objects.bulk_create(link(contract=row, asset=asset) for row, assets in contracts for asset in assets)
+        link.objects.bulk_create(
+            link(contract_id=row.pk, asset_id=asset.pk) for row, assets in contracts for asset in assets
+        )
         for row in rows:
             held.enter(row.thread, "contract_drafted" if row.state == State.DRAFT else "contract_listed", [row])
     return rows
@@ -257,19 +263,19 @@ def pay_all(*, books: Books, payments: Sequence[Payment], by: Viewer, now: datet
         if held.again is not None:
             return
         rows = books.contracts.select_related("thread").in_bulk({one[0].pk for one in payments})
-        paid, sums = {key: queries.paid(row) for key, row in rows.items()}, []
+        paid, sums = queries.paid_by_thread(books), []
         for contract, due, fen, on, payer, receipt in payments:
-            row, came = rows[contract.pk], paid[contract.pk]
+            row, came = rows[contract.pk], paid[contract.thread_id]
             _need_other_hands(row, by)
             _need_room(row, came, due, fen)
             came[due] = came.get(due, 0) + fen
             other = f"，由{payer}代交" if payer and name_key(payer) != name_key(row.tenant) else ""
-            what = f"{Truncator(row.what).chars(50)}，{due.year}年{due.month}月{due.day}日起的租金{other}"
+            what = f"{_cut(row.what, 50)}，{due.year}年{due.month}月{due.day}日起的租金{other}"
             line = money.Sum(RENT, fen, on, incoming=True, what=what, about=due.isoformat(), receipt=receipt)
             sums.append((row.thread, line))
         money.record_all(sums, by=by, now=now)
         for row in rows.values():
-            _follow(row, paid[row.pk])
+            _follow(row, paid[row.thread_id])
             row.save(update_fields=["next_due"])
 
 

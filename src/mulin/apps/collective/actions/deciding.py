@@ -10,6 +10,7 @@ from mulin.apps.collective import board, queries, wording
 from mulin.apps.collective.actions import payouts
 from mulin.apps.collective.actions.keeping import Held, keeping
 from mulin.apps.collective.models import Books, Contract, Payout, Stake
+from mulin.apps.collective.rules import law
 from mulin.core.events import ResolutionRevoked, ResolutionTookEffect
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.serving import Member
@@ -91,7 +92,11 @@ def propose(*, row: Contract | Payout, procedure: str, by: Viewer, now: datetime
 
 def propose_ending(*, now: datetime) -> None:
     """Contracts that end within ninety days, with nothing drafted to follow, go on the next agenda once."""
-    for row in queries.ending(Contract.objects.filter(proposed_on=None), local_day(now)).order_by("pk"):
+    today = local_day(now)
+    soon = Contract.objects.filter(proposed_on=None, ends_on__range=(today, today + timedelta(days=law.ENDING_DAYS)))
+    if not soon.exists():  # as in nearly every tick
+        return
+    for row in queries.ending(soon, today).order_by("pk"):
         with keeping(row.books, row, by=SYSTEM, now=now) as held:
             if row.proposed_on is None:
                 _put(held, row, procedures(held.books), f"{row.what}快到期了，以后怎么办", "hear")

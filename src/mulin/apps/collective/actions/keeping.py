@@ -65,7 +65,7 @@ def keeping(books: Books, *rows: Entered, by: Viewer, now: datetime, key: str = 
     """One action at a time on these books; they and `rows` are read again behind the lock."""
     need_at(by, VERB, books.place_path)
     with writing(by=by, now=now) as writer:
-        books.refresh_from_db(from_queryset=Books.objects.select_for_update(no_key=True))
+        books.refresh_from_db(fields=["months", "next_on"], from_queryset=Books.objects.select_for_update(no_key=True))
         for row in rows:
             row.refresh_from_db()
         held = Held(writer, books, idempotency.claim(key, now=now))

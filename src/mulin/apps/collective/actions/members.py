@@ -9,6 +9,7 @@ from datetime import date, datetime
 
 from django.utils import translation
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.collective.actions.keeping import Held, keeping
 from mulin.apps.collective.models import Books, Stake
@@ -22,6 +23,8 @@ from mulin.core.people.models import Person
 from mulin.core.places.queries import community_path
 from mulin.core.refusals import Refusal, need
 
+NO_STAKES, NOT_HER_OWN = gettext_lazy("小区的业主没有份额。"), gettext_lazy("自己的份额和账号要由别人来登记。")
+
 
 def account_number(text: str) -> str:
     """The digits of an account or a bank card."""
@@ -31,16 +34,17 @@ def account_number(text: str) -> str:
 
 
 class Rolls:
-    """Everybody's stakes, in every village: what a new one is checked against."""
+    """The stakes of some people, or of everybody, in every village: what a new one is checked against."""
 
-    def __init__(self) -> None:
+    def __init__(self, people: Sequence[int] | None = None) -> None:
         self.of: dict[int | None, list[Stake]] = defaultdict(list)
-        for row in Stake.objects.exclude(person=None).order_by("pk"):
+        rows = Stake.objects.exclude(person=None) if people is None else Stake.objects.filter(person__in=people)
+        for row in rows.order_by("pk"):
             self.of[row.person_id].append(row)
 
     def admit(self, books: Books, row: Stake) -> None:
         """Refuse a second stake in these books or in another village. A hamlet's and its village's go together."""
-        need(books.has_members, _("小区的业主没有份额。"))
+        need(books.has_members, NO_STAKES)
         row.books, row.place_path = books, books.place_path
         for other in self.of[row.person_id]:
             if other.ends_on is not None and other.ends_on < row.starts_on:
@@ -53,7 +57,7 @@ class Rolls:
 
 
 def _need_other_hands(row: Stake, by: Viewer) -> None:
-    need(not (row.person and str(row.person.uuid) == by.person), _("自己的份额和账号要由别人来登记。"))
+    need(not (by.person and row.person and str(row.person.uuid) == by.person), NOT_HER_OWN)
 
 
 def admit(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key: str = "") -> None:
@@ -62,8 +66,8 @@ def admit(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key
         if held.again is not None or not rows:
             return
         people = Person.objects.filter(pk__in=[row.person_id for row in rows]).order_by("pk")
-        list(people.select_for_update(no_key=True).values_list("pk"))  # another village may be adding her
-        rolls = Rolls()
+        # locked, because another village may be adding her
+        rolls = Rolls(list(people.select_for_update(no_key=True).values_list("pk", flat=True)))
         for row in rows:
             _need_other_hands(row, by)
             rolls.admit(books, row)

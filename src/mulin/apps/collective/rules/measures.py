@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 from decimal import ROUND_HALF_UP, Decimal
+from functools import lru_cache
 
 from django.utils.translation import gettext as _
 
 from mulin.core import costs, typed
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal
 
 MU = Decimal(2000) / 3
 SQUARE_METRES = {
@@ -41,6 +42,7 @@ def _hundredths(value: Decimal, text: str) -> int:
     return int((value * 100).quantize(1, ROUND_HALF_UP))
 
 
+@lru_cache(maxsize=64)  # asked for every row of a sheet
 def area_unit(text: str) -> Decimal | None:
     """Square metres in the unit that a cell or the head of a column names."""
     written = typed.plain(text).lower()
@@ -85,10 +87,8 @@ def yearly(text: str, head: str) -> int:
     """
     figure, _slash, per = typed.plain(text).partition("/")
     where = (per or head).lower()
-    need(
-        "/" not in per and area_unit(where) is None,
-        _("“%(text)s”像是单价。请写这份合同一年的租金总数。") % {"text": text.strip()[:40]},
-    )
+    if "/" in per or area_unit(where):
+        raise Refusal(_("“%(text)s”像是单价。请写这份合同一年的租金总数。") % {"text": text.strip()[:40]})
     times = next((times for word, times in TIMES_A_YEAR.items() if word in where), None)
     if times is None:
         said = _("“%(text)s”是一年的还是一个月的？请把这一列叫作“年租金”，或者写成 1500元/月。")
@@ -96,6 +96,7 @@ def yearly(text: str, head: str) -> int:
     return fen(figure, head) * times
 
 
+@lru_cache(maxsize=64)
 def rise(text: str) -> tuple[int, int]:
     """Hundredths of a percent, and every how many years.
 

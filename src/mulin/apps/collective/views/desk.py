@@ -112,7 +112,7 @@ def desk(request: Request, number: str) -> HttpResponse:
     context = {
         "books": books,
         "menu": [(name, step.label) for name, step in steps.items()],
-        "late": [(row, rent.balance(queries.dues(row), paid.get(row.thread_id, {}), today).owed) for row in late],
+        "late": [(row, queries.owed(row, paid[row.thread_id], today)) for row in late],
         "public_by": rent.public_by(today),
         "ending": queries.ending(rows, today).order_by("ends_on", "pk")[:LISTED],
         "drafts": rows.filter(state=Contract.State.DRAFT).order_by("pk")[:LISTED],
