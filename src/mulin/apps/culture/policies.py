@@ -33,7 +33,13 @@ def runs(viewer: Viewer, activity: Activity, today: date) -> bool:
     """Whether she runs it on that day."""
     if viewer.ref == SYSTEM.ref or viewer.can(VERB, activity.place_path):
         return True
-    return bool(viewer.person or viewer.groups) and run(viewer, today).filter(pk=activity.pk).exists()
+    if not (viewer.person or viewer.groups):
+        return False
+    both = [one for one in (activity, activity.parent) if one]
+    if any(one.leader and str(one.leader.uuid) == viewer.person for one in both):
+        return True
+    groups = [one.group_id for one in both if one.group_id]
+    return bool(groups) and run_by(viewer, today).filter(pk__in=groups).exists()
 
 
 class PublicPolicy:

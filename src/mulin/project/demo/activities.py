@@ -18,6 +18,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.records import money
 from mulin.core.records.days import ZONE, midnight
+from mulin.core.records.writing import writing
 from mulin.core.refusals import Refusal
 from mulin.project.demo import stories
 from mulin.project.demo.schedule import YEAR, day_of
@@ -42,7 +43,8 @@ class Neighbourhood:
         self.young = [one for age, one in aged if 18 <= age <= 30]
         cards = {viewer.person for (community, _name), viewer in stage.cards.items() if community == HOME}
         self.holder = next((one for one in here if str(one.uuid) in cards), None)
-        self.turn = 0
+        self.rooms = {one.name: one for one in Facility.objects.filter(name__in=(READING_ROOM, PARK)).order_by("-pk")}
+        self.turn, self.free = 0, dict[datetime, list[Person]]()
 
     def at(self, day: int, hour: float = 0) -> datetime:
         """An hour of a day of the demo's year."""
@@ -55,7 +57,7 @@ class Neighbourhood:
 
     def when(self, day: int, starts: float, ends: float, room: str, helpers: int = 0, *, spot: str = "") -> When:
         """A date in a room of the map; by its name alone where the map has none."""
-        found = Facility.objects.filter(name=room).first()
+        found = self.rooms.get(room)
         return When(self.at(day, starts), self.at(day, ends), found, spot if found else f"{room}{spot}", helpers)
 
     def announce(self, kind: str, words: Words, when: Sequence[When], now: datetime, **more: Any) -> Activity:
@@ -65,16 +67,15 @@ class Neighbourhood:
 
     def living(self, people: Sequence[Person]) -> list[Person]:
         """Those who still live here."""
-        return list(Person.objects.filter(pk__in=[one.pk for one in people], left_on=None).order_by("pk"))
+        left = set(Person.objects.filter(left_on__isnull=False).values_list("pk", flat=True))
+        return sorted((one for one in people if one.pk not in left), key=lambda one: one.pk)
 
     def helpers(self, row: Activity, order: int, many: int, now: datetime) -> list[Person]:
         """The next young people in turn; where one of them is expected elsewhere, the gap stays."""
-        paired = Helper.objects.values("person")
-        free = list(
-            Person.objects.filter(pk__in=[one.pk for one in self.young], left_on=None)
-            .exclude(pk__in=paired)
-            .order_by("pk")
-        )
+        if now not in self.free:
+            paired = set(Helper.objects.values_list("person", flat=True))
+            self.free[now] = self.living([one for one in self.young if one.pk not in paired])
+        free = self.free[now]
         some = [free[(self.turn + n) % len(free)] for n in range(min(many, len(free)))]
         self.turn += many
         with suppress(Refusal):
@@ -104,9 +105,7 @@ class Neighbourhood:
             places.posted(**self.how(row, now))
         for order, one in enumerate(days, 1):
             yield (now := self.at(one + 1, 9))  # so yesterday's roll is still to be typed
-            listed = list(
-                row.sign_ups.filter(state=SignUp.State.IN, occasion=None).select_related("person").order_by("pk")
-            )
+            listed = list(row.sign_ups.filter(state=SignUp.State.IN, occasion=None).order_by("pk"))
             away = [who for who in listed if self.chance.random() < 0.12]
             came = [*(who for who in listed if who not in away), *tea.get(order, ())]
             rolls.take(order=order, came=came, excused=away[:1], signed=True, **self.how(row, now))
@@ -170,20 +169,22 @@ class Neighbourhood:
         )
         days = [self.when(first + n, 9, 17, PARK) for n in range(3)]
         whole, items = self.announce("festival", words, days, now, leader=self.holder), []
-        for day, kind, title, starts, ends, spot, wanted, needs in plan["items"]:
-            hours = [(clock := time.fromisoformat(one)).hour + clock.minute / 60 for one in (starts, ends)]
-            when = self.when(first + day, hours[0], hours[1], PARK, wanted, spot=spot)
-            items.append((day, wanted, self.announce(kind, Words(title, needs=needs), [when], now, parent=whole)))
-        self.book(whole, plan["money"], now, planned=True)
+        with writing(by=self.worker, now=now):
+            for day, kind, title, starts, ends, spot, wanted, needs in plan["items"]:
+                hours = [(clock := time.fromisoformat(one)).hour + clock.minute / 60 for one in (starts, ends)]
+                when = self.when(first + day, hours[0], hours[1], PARK, wanted, spot=spot)
+                items.append((day, wanted, self.announce(kind, Words(title, needs=needs), [when], now, parent=whole)))
+            self.book(whole, plan["money"], now, planned=True)
         yield (now := self.at(YEAR - 5, 15))
         helping = {row.pk: self.helpers(row, 1, wanted - (wanted > 2), now) for _day, wanted, row in items if wanted}
         yield (now := self.at(first, 18))
-        for row in (row for day, _wanted, row in items if day == 0):
-            guests = self.chance.randint(18, 70)
-            rolls.take(order=1, came=helping.get(row.pk, ()), guests=guests, **self.how(row, now))
-            if helping.get(row.pk):
-                rolls.confirm(order=1, **self.how(row, now) | {"by": self.stage.cast.worker(HOME, 1)})
-        self.book(whole, plan["money"], now, planned=False)
+        with writing(by=self.worker, now=now):
+            for row in (row for day, _wanted, row in items if day == 0):
+                guests = self.chance.randint(18, 70)
+                rolls.take(order=1, came=helping.get(row.pk, ()), guests=guests, **self.how(row, now))
+                if helping.get(row.pk):
+                    rolls.confirm(order=1, **self.how(row, now) | {"by": self.stage.cast.worker(HOME, 1)})
+            self.book(whole, plan["money"], now, planned=False)
         yield (now := self.at(first, 19))
         dates.change_day(day=day_of(self.stage.today, first + 1), why="预报全天大雨", **self.how(whole, now))
 

@@ -18,9 +18,11 @@ from mulin.apps.press.actions import praising, reviewing
 from mulin.apps.press.actions.writing import Wording
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import intake
+from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import money
 from mulin.core.records.days import local_day, midnight
+from mulin.core.records.writing import writing
 from mulin.project.demo import stories
 from mulin.project.demo.schedule import YEAR, day_of
 from mulin.project.demo.telling import Stage
@@ -57,6 +59,11 @@ def _grown(stage: Stage) -> dict[str, list[Person]]:
 
 def arrange(stage: Stage, communities: set[str], now: datetime) -> None:
     """Enter them with the filings they had before; those of a community with too few residents stay ideas."""
+    with writing(by=SYSTEM, now=now):
+        _enter(stage, communities, now)
+
+
+def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
     grown, office = _grown(stage), stage.cast.office(2)
     for kind in Association.Kind.values:
         for code, name, purpose, meets, *field in _file()[kind]:
@@ -90,7 +97,7 @@ def arrange(stage: Stage, communities: set[str], now: datetime) -> None:
 def _year(stage: Stage) -> Play:
     """Grants and what they bought, one that falls asleep, one that asks to be filed, accounts so far."""
     office = stage.cast.office(2)
-    rows = {row.group.name: row for row in queries.rows()}
+    rows = {row.group.name: row for row in queries.rows().filter(group__name__in=[*SPENT, ASLEEP, *IDEAS])}
     spending = [(rows[name], *bought) for name, bought in SPENT.items() if name in rows]
     yield (now := midnight(day_of(stage.today, 120)) + TEN)
     day = local_day(now)
@@ -102,8 +109,9 @@ def _year(stage: Stage) -> Play:
         why = "拉琴的师傅去外地带孙子了，开春再排。"
         associations.stop(number=rows[ASLEEP].number, why=why, for_good=False, by=office, now=now)
     yield (now := midnight(day_of(stage.today, YEAR - 1)) + timedelta(hours=16))
-    for row, _what, _fen in spending:
-        associations.post(number=row.number, year=local_day(now).year, by=office, now=now)
+    with writing(by=office, now=now):
+        for row, _what, _fen in spending:
+            associations.post(number=row.number, year=local_day(now).year, by=office, now=now)
     for name in IDEAS.keys() & rows.keys():
         if queries.members(rows[name]).count() >= filing.USUAL[filing.FILED].members:
             associations.apply(number=rows[name].number, by=stage.cast.worker("HB", 0), now=now)
@@ -123,10 +131,10 @@ def _practice(stage: Stage) -> Play:
         kind="practice", words=planning.Words("合唱团排练"), place=row.group.place, group=row.group, when=when,
         by=worker, now=now,
     )  # fmt: skip
+    singers = [one.person for one in queries.members(row).select_related("person").order_by("pk")]
     for order, morning in enumerate(mornings[:8], 1):
         yield (now := morning + timedelta(hours=2))
-        members = queries.members(row).select_related("person").order_by("pk")
-        came = [one.person for one in members if chance.random() < 0.8]
+        came = [one for one in singers if chance.random() < 0.8]
         rolls.take(number=made.number, order=order, came=came, by=worker, now=now)
     stage.done += 9
 
@@ -148,9 +156,10 @@ def _lessons(stage: Stage) -> Play:
             Activity.objects.filter(title__startswith=raw["course"]).order_by("pk").last() if "course" in raw else None
         )
         words = lessons.Words(raw["title"], raw["text"], raw["teacher"], course)
-        number = lessons.begin(words=words, place=stage.ground.street, by=writer, now=now).number
-        lessons.send(number=number, by=writer, now=now)
-        lessons.publish(number=number, by=stage.cast.office(0), now=now)
+        with writing(by=writer, now=now):
+            number = lessons.begin(words=words, place=stage.ground.street, by=writer, now=now).number
+            lessons.send(number=number, by=writer, now=now)
+            lessons.publish(number=number, by=stage.cast.office(0), now=now)
         stage.done += 3
 
 

@@ -15,6 +15,7 @@ from mulin.apps.collective.actions import books as bookkeeping
 from mulin.apps.collective.models import KINDS, OPENING, Asset, Books, Contract, Stake
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as room
+from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import Count
@@ -130,6 +131,7 @@ def _open(stage: Stage, code: str, now: datetime) -> Books:
     if village:
         appoint(group=books.group, title="理事长", holder_name=how["by"].name, starts_on=local_day(now), **how)
         since = date(stage.today.year - 6, 1, 1)
+        living = Person.objects.filter(place_path__startswith=home.path, left_on=None)
         stakes = [
             Stake(
                 person=one,
@@ -138,7 +140,7 @@ def _open(stage: Stage, code: str, now: datetime) -> Books:
                 starts_on=since,
                 why="股份制改革",
             )
-            for one in Person.objects.filter(place_path__startswith=home.path, left_on=None).order_by("pk")
+            for one in living.only("uuid", "name", "birth_year").order_by("pk")
             if (born := one.birth_year or 0) < since.year
         ]
         members.admit(books=books, rows=stakes, **how)
@@ -147,18 +149,20 @@ def _open(stage: Stage, code: str, now: datetime) -> Books:
 
 def _collect(stage: Stage, code: str, books: Books, now: datetime) -> None:
     """Every rent that has fallen due comes, but for the three."""
-    late = {f"{home}{order + 1:03}" for home, order in LATE}
-    rows = books.contracts.filter(next_due__lte=local_day(now)).exclude(assets__code__in=late).order_by("pk")
+    late = [VILLAGE[order][0] for home, order in LATE if home == code]
+    rows = books.contracts.filter(next_due__lte=local_day(now)).exclude(what__in=late).order_by("pk")
     came = [
         (row, due.day, due.fen, due.day, "", None) for row in rows for due in [next(rent.dues(row.terms, row.next_due))]
     ]
-    contracts.pay_all(books=books, payments=came, **_acting(stage, code, now))
+    if came:
+        contracts.pay_all(books=books, payments=came, **_acting(stage, code, now))
 
 
 def keep(stage: Stage, code: str) -> Play:
     """The books begin; each quarter's account goes up, and yesterday the running one."""
     yield (now := _at(stage, OPENED))
-    books = _open(stage, code, now)
+    with writing(by=SYSTEM, now=now):
+        books = _open(stage, code, now)
     yield (now := _at(stage, OPENED - 12))
     spent = [
         money.Sum(kind, fen, local_day(now), KINDS[kind].incoming, what, receipt=None if n else _photo())
@@ -169,12 +173,11 @@ def keep(stage: Stage, code: str) -> Play:
     while first <= yesterday:
         ago = min(max((stage.today - last).days - 3, 1), OPENED - 13)
         yield (now := _at(stage, ago, 15))
-        _collect(stage, code, books, now)
-        how = _acting(stage, code, now)
-        row = statements.of_account(books=books, first=first, last=min(last, yesterday), **how)
-        statements.post(
-            statement=row, on=local_day(now), where=WALL if books.has_members else "小区大门口", photo=_photo(), **how
-        )
+        how, where = _acting(stage, code, now), WALL if books.has_members else "小区大门口"
+        with writing(**how):
+            _collect(stage, code, books, now)
+            row = statements.of_account(books=books, first=first, last=min(last, yesterday), **how)
+            statements.post(statement=row, on=local_day(now), where=where, photo=_photo(), **how)
         first, last = rent.period(last + rent.DAY, 3)
 
 

@@ -57,7 +57,7 @@ class About:
 
 def take(number: str, by: Viewer, verb: str = KEEP) -> Association:
     """The association, locked, as far as the actor may do that to it."""
-    row = locked(Association, "thread", "group__place", thread__number=number)
+    row = locked(Association, "thread", "group", thread__number=number)
     if row is None:
         raise Http404
     gate.need(by, verb, row)
@@ -108,6 +108,7 @@ def found(
             kind=THREAD, place_code=place.code, place_path=place.path, state=filing.IDEA, year=local_day(now).year,
             title=tidy(about.name), public=True,
         )  # fmt: skip
+        new = group is None
         if group is None:
             group = groups.found_group(
                 key=thread.number, kind=Kind.ASSOCIATION, name=about.name, place=place, phone=about.phone,
@@ -118,8 +119,8 @@ def found(
             group.save(update_fields=["phone"])
         row = Association.objects.create(thread=thread, group=group, **{n: tidy(getattr(about, n)) for n in TOLD})
         writer.entry(thread, "association_begun", {"kind": row.kind, "field": row.field})
-        _lead(row, leader, now)
-        _admit(row, [leader, *members], now)
+        _lead(row, leader, now, new=new)
+        _admit(row, [leader, *members], now, new=new)
         idempotency.settle(key, thread.number)
     return row
 
@@ -157,10 +158,10 @@ def describe(*, number: str, about: About, by: Viewer, now: datetime, based_on: 
         Association.objects.filter(pk=row.pk).update(**{n: tidy(getattr(about, n)) for n in TOLD})
 
 
-def _lead(row: Association, person: Person, now: datetime) -> None:
+def _lead(row: Association, person: Person, now: datetime, *, new: bool = False) -> None:
     today = local_day(now)
     need(not is_child(person.birth_year, today), _("孩子不能当负责人。"))
-    held = list(officers(row.group, today).filter(title=LEADER).exclude(ends_on=today))
+    held = [] if new else list(officers(row.group, today).filter(title=LEADER).exclude(ends_on=today))
     if [office.person_id for office in held] == [person.pk]:
         return
     for office in held:
@@ -178,10 +179,11 @@ def hand_over(*, number: str, leader: Person, by: Viewer, now: datetime) -> None
         _admit(row, [leader], now)
 
 
-def _admit(row: Association, people: Sequence[Person], now: datetime) -> int:
-    there = set(queries.members(row).values_list("person", flat=True))
+def _admit(row: Association, people: Sequence[Person], now: datetime, *, new: bool = False) -> int:
+    there = set() if new else set(queries.members(row).values_list("person", flat=True))
     fresh = [one for one in dict.fromkeys(people) if one.pk not in there]
-    Membership.objects.bulk_create(Membership(group=row.group, person=one, starts_on=local_day(now)) for one in fresh)
+    alike = {"group_id": row.group_id, "starts_on": local_day(now)}
+    Membership.objects.bulk_create(Membership(person_id=one.pk, **alike) for one in fresh)
     return len(fresh)
 
 

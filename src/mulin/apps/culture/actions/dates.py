@@ -78,6 +78,10 @@ def _need_room(activity: Activity, when: Sequence[When], others: Sequence[Occasi
             raise Refusal(_("%(day)s这个时候已经排了一场。") % {"day": short_day(local_day(first.starts))})
     if activity.traits.takes_room:
         whole = (activity.parent or activity).number
+        if activity.parent_id:  # while its whole has the room, nobody else can
+            had = Occasion.objects.filter(activity=activity.parent_id, cancelled=False)
+            for room, starts, ends in had.values_list("room", "starts_at", "ends_at"):
+                when = [o for o in when if not (o.room and o.room.pk == room and starts <= o.starts <= o.ends <= ends)]
         # spots of one room at one time are one booking, but `bookings` compares what is wanted with itself
         for spot in {tidy(one.spot) for one in when}:
             there = [one for one in when if tidy(one.spot) == spot]

@@ -45,7 +45,7 @@ class Held:
 
     def occasion(self, order: int) -> Occasion:
         """One of its occasions."""
-        found = self.activity.occasions.select_related("room").filter(order=order).first()
+        found = next(iter(self.activity.occasions.filter(order=order)), None)
         if found is None:
             raise Http404
         return found
@@ -69,7 +69,7 @@ class Held:
 def holding(number: str, by: Viewer, now: datetime, key: str = "", *, anybody: bool = False) -> Iterator[Held]:
     """Lock an activity for whoever runs it; with `anybody` the action asks for the permission itself."""
     with writing(by=by, now=now) as writer:
-        activity = locked(Activity, "thread", "leader", "parent__thread", thread__number=number)
+        activity = locked(Activity, "thread", "leader", thread__number=number)
         if activity is None:
             raise Http404
         held = Held(writer, activity)

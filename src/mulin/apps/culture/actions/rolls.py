@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 
 from django.http import Http404
@@ -57,30 +57,33 @@ def _hand_over(held: Held, occasion: Occasion, rows: Sequence[Presence], confirm
         publish(HelpConfirmed(given, held.writer.now))
 
 
-def _wanted(occasion: Occasion, came: Sequence[Came]) -> dict[str, Presence]:
+def _same(row: SignUp | Presence) -> int | str:
+    """As `rolls.key`, without reading the person."""
+    return row.person_id or rolls.key(row)
+
+
+def _wanted(occasion: Occasion, came: Sequence[Came], expected: Sequence[SignUp]) -> dict[int | str, Presence]:
     """A row for each who came, once, tied to her shift or else to her sign-up."""
-    listed = {rolls.key(row): row for row in reversed(rolls.expected(occasion))}  # a helper's row wins
+    listed = {_same(row): row for row in reversed(expected)}  # a helper's row wins
     wanted = {}
     for who in came:
-        if isinstance(who, SignUp):
-            row = Presence(person=who.person, name=who.name, sign_up=who)
+        if isinstance(who, str):
+            row = Presence(occasion_id=occasion.pk, name=clean_name(who, 120))
+        elif isinstance(who, Person):
+            row = Presence(occasion_id=occasion.pk, person=who)
         else:
-            row = Presence(person=who) if isinstance(who, Person) else Presence(name=clean_name(who, 120))
-        row.occasion, row.sign_up = occasion, listed.get(rolls.key(row), row.sign_up)
-        row.helped = bool(row.sign_up and row.sign_up.occasion_id == occasion.pk)
-        wanted[rolls.key(row)] = row
+            row = Presence(occasion_id=occasion.pk, person_id=who.person_id, name=who.name, sign_up=who)
+        if sign_up := listed.get(_same(row)) or row.sign_up:
+            row.sign_up, row.helped = sign_up, sign_up.occasion_id == occasion.pk
+        wanted[_same(row)] = row
     return wanted
 
 
-def _excuse(held: Held, order: int, excused: Sequence[SignUp]) -> None:
-    keys, rows = {row.pk for row in excused}, held.activity.sign_ups
-    changed = []
-    for row in rows.filter(pk__in=keys) | rows.exclude(excused=""):
-        orders = set(row.excused.split()) - {str(order)} | ({str(order)} if row.pk in keys else set())
-        if orders != set(row.excused.split()):
-            row.excused = " ".join(sorted(orders))
-            changed.append(row)
-    SignUp.objects.bulk_update(changed, ["excused"])
+def _excuse(expected: Sequence[SignUp], order: int, excused: Collection[int]) -> None:
+    for row in expected:
+        if (str(order) in row.excused.split()) != (row.pk in excused):
+            row.excused = " ".join(sorted(set(row.excused.split()) ^ {str(order)}))
+            row.save(update_fields=["excused"])
 
 
 def take(
@@ -109,29 +112,31 @@ def take(
         need(0 <= guests <= MOST_GUESTS, _("请核对没有留名字的人数。"))
         if based_on is not None and based_on != rolls.version(occasion):
             raise Changed(_("您打开这一页以后，有人记过这张点名册。请重新打开，看过再改。"))
-        wanted = _wanted(occasion, came)
-        before = list(occasion.presences.select_related("person", "sign_up"))
-        there = {rolls.key(row): row for row in before if row.person or row.name}  # the erased stay counted
+        expected = rolls.expected(occasion, names=False)
+        wanted = _wanted(occasion, came, expected)
+        before = list(occasion.presences.select_related("sign_up")) if occasion.came else []
+        there = {_same(row): row for row in before if row.person_id or row.name}  # the erased stay counted
         gone = [row for name, row in there.items() if name not in wanted]
         for row in gone:
             if row.confirmer and row.sign_up:
                 publish(VisitDenied(str(row.sign_up.uuid), now))
-        Presence.objects.filter(pk__in=[row.pk for row in gone]).delete()
+        if gone:
+            Presence.objects.filter(pk__in=[row.pk for row in gone]).delete()
         Presence.objects.bulk_create(row for name, row in wanted.items() if name not in there)
         for name, row in there.items():
             if name in wanted and wanted[name].helped and not row.helped:  # took the shift after a first roll
                 Presence.objects.filter(pk=row.pk).update(helped=True, sign_up=wanted[name].sign_up)
-        _excuse(held, order, [row for row in excused if rolls.key(row) not in wanted])
+        _excuse(expected, order, {row.pk for row in excused if _same(row) not in wanted})
         occasion.came, occasion.guests = len(before) - len(there) + len(wanted) + guests, guests
         occasion.rolled_at, occasion.recorder = now, _known_as(by)
         occasion.save(update_fields=["came", "guests", "rolled_at", "recorder"])
         helpers = sum(row.helped for row in wanted.values())
         held.writer.entry(activity.thread, "roll_taken", {"order": order, "came": occasion.came, "helpers": helpers})
         leader = activity.leader
-        vouched = signed and helpers and occasion.ends_at <= now
+        vouched = signed and helpers and activity.traits.earns and occasion.ends_at <= now
         if vouched and leader and str(leader.uuid) != occasion.recorder and name_key(leader.name) != name_key(by.name):
-            waiting = [row for row in rolls.unconfirmed(occasion) if row.person != leader]
-            _hand_over(held, occasion, waiting, str(leader.uuid))
+            waiting = rolls.unconfirmed(occasion) if before else [row for row in wanted.values() if row.helped]
+            _hand_over(held, occasion, [row for row in waiting if row.person not in (None, leader)], str(leader.uuid))
     return occasion
 
 

@@ -14,7 +14,7 @@ from mulin.apps.culture.actions.rolls import MOST_GUESTS
 from mulin.apps.culture.forms.step import Step, lines
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import rolls
-from mulin.apps.culture.queries.activities import Slot
+from mulin.apps.culture.queries.activities import Slot, by_day
 from mulin.apps.culture.rules import wording
 from mulin.core.fields import WholeField
 from mulin.core.people.models import Person
@@ -82,10 +82,16 @@ class ComeForm(_Who):
         return {"party": party} | {name: data[name] for name in ("kept", "namesake", "key") if name in data}
 
 
+class _Shifts(forms.RadioSelect):
+    """A festival has dozens, so they are drawn in one template."""
+
+    template_name = "culture/shifts.html"
+
+
 class HelpForm(_Who):
     """Somebody takes a shift: at this occasion, or at one that has a gap."""
 
-    shift = forms.ChoiceField(label=gettext_lazy("帮哪一场"), widget=forms.RadioSelect)
+    shift = forms.ChoiceField(label=gettext_lazy("帮哪一场"), widget=_Shifts)
 
     def prepare(self) -> None:
         """Offer the gaps. One that was filled meanwhile is refused by the action, with the reason."""
@@ -95,14 +101,21 @@ class HelpForm(_Who):
             return
         sent = self.data.get("shift")
         shown = self.file.gaps[:MOST_GAPS]
-        shown += [slot for slot in self.file.slots if str(slot.row.uuid) == sent and slot not in shown]
-        self.choose("shift", [(str(slot.row.uuid), self._said(slot)) for slot in shown])
+        shown += [slot for slot in self.file.slots if sent and str(slot.row.uuid) == sent and slot not in shown]
+        gap = _("还缺 %(n)s 位")
+        days = [
+            (
+                wording.weekday(day),
+                [(str(slot.row.uuid), f"{self._said(slot)} · {gap % {'n': slot.gap}}") for slot in some],
+            )
+            for day, some in by_day(shown)
+        ]
+        self.choose("shift", days)
         if len(shown) == 1:
             self.initial["shift"] = str(shown[0].row.uuid)
 
     def _said(self, slot: Slot) -> str:
-        what = "" if slot.activity == self.file.row else f"{slot.activity.title} · "
-        return f"{what}{wording.span(slot.row.starts_at, slot.row.ends_at)} · {_('还缺 %(n)s 位') % {'n': slot.gap}}"
+        return slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
 
     def arguments(self) -> dict[str, Any]:
         """A shift of a part is taken there."""

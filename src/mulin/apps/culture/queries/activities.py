@@ -23,6 +23,7 @@ from mulin.core.places.models import Facility
 from mulin.core.records import money
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Money
+from mulin.core.records.queries import with_head
 
 State = SignUp.State
 ACTIVE = (State.ENTERED, State.IN, State.WAITING, State.OFFERED)
@@ -39,6 +40,9 @@ def counted(rows: QuerySet[SignUp] | QuerySet[Presence], by: str = "occasion") -
     """How many of the rows belong to the outer row."""
     found = rows.filter(**{by: OuterRef("pk")}).order_by().values(by).annotate(n=Count("pk")).values("n")
     return Coalesce(Subquery(found), 0)
+
+
+_HELPING, _HELPED = counted(SignUp.objects.filter(state=State.IN)), counted(Presence.objects.filter(helped=True))
 
 
 class Slot(NamedTuple):
@@ -82,15 +86,15 @@ class File:
     @cached_property
     def slots(self) -> list[Slot]:
         """Its occasions and those of its parts, in order of time."""
-        rows = Occasion.objects.filter(family(self.row)).annotate(
-            helping=counted(SignUp.objects.filter(state=State.IN)), helped=counted(Presence.objects.filter(helped=True))
-        )
         owners = {self.row.pk: self.row}
         if self.row.traits.whole:
-            owners |= {part.pk: part for part in self.row.parts.select_related("thread")}
+            parts = Activity.objects.filter(parent=self.row.pk).select_related("thread")
+            owners |= {part.pk: part for part in parts.only("title", "kind", "needs", "thread__number")}
+        rows = Occasion.objects.filter(activity__in=owners).select_related("room").order_by("starts_at", "pk")
+        rows = rows.annotate(helping=_HELPING, helped=_HELPED)
         return [
             Slot(row, owners[row.activity_id], row.helping, row.helped, not row.cancelled and row.ends_at > self.now)
-            for row in rows.select_related("room").order_by("starts_at", "pk")
+            for row in rows
         ]
 
     @cached_property
@@ -124,7 +128,7 @@ class File:
         """Its lines of money and those of its parts."""
         return list(money.lines(*{self.row.thread, *(slot.activity.thread for slot in self.slots)}))
 
-    @property
+    @cached_property
     def gaps(self) -> list[Slot]:
         """Where helpers are wanted."""
         return [slot for slot in self.coming if slot.gap]
@@ -147,9 +151,12 @@ def by_day(slots: list[Slot]) -> list[tuple[date, list[Slot]]]:
 
 
 def read(number: str, viewer: Viewer, now: datetime, purpose: str = "read") -> File:
-    """The activity of that number; with the purpose `run` only for whoever runs it."""
-    rows = Activity.objects.select_related("thread", "place", "group", "parent__thread", "leader")
-    return File(gate.get(rows, viewer, purpose, thread__number=number), now)
+    """The activity of that number; with the purpose `run` only for whoever runs it. It knows the register's `head`."""
+    rows = Activity.objects.select_related("thread", "place", "group", "leader")
+    row = gate.get(with_head(rows), viewer, purpose, thread__number=number)
+    if row.parent_id:  # few have one, and joining it costs every page
+        row.parent = Activity.objects.select_related("thread", "leader").get(pk=row.parent_id)
+    return File(row, now)
 
 
 def listed(viewer: Viewer, now: datetime, *, purpose: str = "list", over: bool = False) -> QuerySet[Activity]:
@@ -171,7 +178,7 @@ def listed(viewer: Viewer, now: datetime, *, purpose: str = "list", over: bool =
 def short_of_helpers(now: datetime) -> QuerySet[Occasion]:
     """Occasions to come that want more helpers than they have."""
     rows = Occasion.objects.filter(cancelled=False, ends_at__gt=now, helpers_wanted__gt=0)
-    return rows.alias(helping=counted(SignUp.objects.filter(state=State.IN))).filter(helping__lt=F("helpers_wanted"))
+    return rows.alias(helping=_HELPING).filter(helping__lt=F("helpers_wanted"))
 
 
 def rooms_taken(rooms: Collection[int], first: datetime, last: datetime) -> Iterator[Booking]:

@@ -115,11 +115,12 @@ def _with_names(rows: QuerySet[SignUp], viewer: Viewer) -> list[Party]:
 
 def asked(activity: Activity, viewer: Viewer, code: str) -> list[Party]:
     """The party of a code, which anybody may look up, and the viewer's own at this activity and its parts."""
-    wanted = Q(activity=activity, code=code)
+    wanted = Q(activity=activity, code=code) if code else Q()
     if viewer.person:
-        hers = SignUp.objects.filter(person__uuid=viewer.person, activity=OuterRef("activity"), code=OuterRef("code"))
-        wanted |= Q(Q(activity=activity) | Q(activity__parent=activity), Exists(hers.filter(state__in=ACTIVE)))
-    return _with_names(SignUp.objects.filter(wanted), viewer) if code or viewer.person else []
+        own = SignUp.objects.filter(person__uuid=viewer.person, state__in=ACTIVE)
+        for key, parent, hers in own.values_list("activity", "activity__parent", "code"):
+            wanted |= Q(activity=key, code=hers) if activity.pk in (key, parent) else Q()
+    return _with_names(SignUp.objects.filter(wanted), viewer) if wanted else []
 
 
 def hers(viewer: Viewer, now: datetime) -> QuerySet[SignUp]:

@@ -31,11 +31,13 @@ def version(occasion: Occasion) -> str:
     return f"{occasion.rolled_at.timestamp():.6f}" if occasion.rolled_at else "new"
 
 
-def expected(occasion: Occasion) -> list[SignUp]:
-    """Its helpers, then those who have a place, each in the order they signed up."""
-    rows = SignUp.objects.filter(Q(occasion=occasion) | Q(occasion=None), activity=occasion.activity_id)
-    rows = rows.filter(state=SignUp.State.IN, signed_at__lte=occasion.ends_at).exclude(person=None, name="")
-    return sorted(rows.select_related("person").order_by("pk"), key=lambda row: row.occasion_id is None)
+def expected(occasion: Occasion, *, names: bool = True) -> list[SignUp]:
+    """Its helpers, then those who have a place, each in the order they signed up; with `names` their persons too."""
+    here = Q(occasion=occasion.pk) | Q(occasion=None)
+    rows = SignUp.objects.filter(here, activity=occasion.activity_id, state=SignUp.State.IN)
+    found = rows.select_related("person") if names else rows
+    there = [row for row in found if row.signed_at <= occasion.ends_at and (row.person_id or row.name)]
+    return sorted(there, key=lambda row: (row.occasion_id is None, row.pk))
 
 
 @dataclass

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
+from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -17,20 +20,22 @@ from mulin import canon
 from mulin.apps.culture import policies
 from mulin.apps.culture.actions import rolls, signing
 from mulin.apps.culture.forms.signing import ComeForm, HelpForm
-from mulin.apps.culture.models import Activity, Lesson, Presence
+from mulin.apps.culture.models import Activity, Presence
 from mulin.apps.culture.queries import activities, lists
 from mulin.apps.culture.queries.activities import File, by_day
 from mulin.apps.culture.rules import kinds, wording
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.apps.culture.views.steps import Offer, Steps
 from mulin.core import gate, typed
-from mulin.core.gate import Viewer
+from mulin.core.gate import PASSER_BY, Viewer
 from mulin.core.groups.queries import run_by
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
 from mulin.core.places.queries import communities, duty_phone
 from mulin.core.records import money
 from mulin.core.records.days import local_day
+from mulin.core.records.fragment_cache import built
+from mulin.core.records.queries import as_of
 from mulin.core.submit import press, status
 from mulin.engines import sample
 from mulin.engines.sample.lots import SCRIPT
@@ -108,11 +113,19 @@ def _draw(row: Activity) -> dict[str, Any]:
     }
 
 
-def _lessons(row: Activity, viewer: Viewer) -> list[Lesson]:
-    if not row.traits.learning:
-        return []
-    published = row.lessons.filter(state=Lesson.State.PUBLISHED).select_related("thread").defer("text", "captions")
-    return list(gate.visible(published, viewer, "list").order_by("published_at"))
+def _beside(file: File) -> SafeString:
+    row = file.row
+    lessons = gate.visible(row.lessons.select_related("thread").defer("text", "captions"), PASSER_BY, "list")
+    context = {
+        "file": file,
+        "row": row,
+        "days": by_day(file.coming[:MOST_DATES]),
+        "past": by_day(file.past[-MOST_DATES:]),
+        "lessons": lessons.order_by("published_at") if row.traits.learning else [],
+        "real": money.table(file.money, MONEY),
+        "planned": money.table(file.money, MONEY, planned=True),
+    }
+    return render_to_string("culture/activity_beside.html", context)
 
 
 def _learnt(file: File, viewer: Viewer) -> bool:
@@ -147,14 +160,15 @@ def activity(request: Request, number: str) -> HttpResponse:
         for party in parties
         for one in party.active
     )
+    with as_of(vars(row)["head"]):
+        beside = built(f"activity.{number}.{local_day(now)}.{file.open}.{file.next is None}", partial(_beside, file))
     context = {
         "file": file,
         "row": row,
         "runs": runs,
         "writes": writes,
         "ring": duty_phone(row.place) if row.place.phone else "",
-        "days": by_day(file.coming[:MOST_DATES]),
-        "past": by_day(file.past[-MOST_DATES:]),
+        "beside": beside,
         "parties": parties,
         "asked": asked[:40],
         "unknown": asked and not any(party.head.code == code for party in parties),
@@ -165,10 +179,7 @@ def activity(request: Request, number: str) -> HttpResponse:
         "draw": _draw(row),
         "rule": wording.rule(),
         "method": wording.method(),
-        "lessons": _lessons(row, viewer),
         "learnt": _learnt(file, viewer),
-        "real": money.table(file.money, MONEY),
-        "planned": money.table(file.money, MONEY, planned=True),
     }
     return render(request, "culture/activity.html", context, status=status(request))
 

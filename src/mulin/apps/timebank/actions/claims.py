@@ -71,6 +71,8 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
         for one in event.given
         if one.helper in known and one.help not in there
     )
+    if not there:
+        return
     given = {one.help: one for one in event.given if one.helper in known}
     # a visit that was moved to the right people, or denied, and has now been confirmed
     for row in Help.objects.filter(
