@@ -103,10 +103,10 @@ def get(rows: QuerySet[AnyModel], viewer: Viewer, purpose: str, **lookup: Any) -
 
     Hidden and missing rows both answer 404.
     """
-    row = visible(rows, viewer, purpose).filter(**lookup).first()
-    if row is None:
-        raise Http404
-    return row
+    # Not `first()`: the lookup names one row, and Django takes twice as long to compile an ordered query with joins.
+    for row in visible(rows, viewer, purpose).filter(**lookup).order_by()[:1]:
+        return row
+    raise Http404
 
 
 def need(viewer: Viewer, verb: str, row: Model) -> None:

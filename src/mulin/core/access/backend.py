@@ -19,5 +19,5 @@ class LoginBackend(ModelBackend):
 
     def get_user(self, user_id: int) -> Login | None:
         """The login of a session, unless it was switched off."""
-        login = _login(user_id).first()
+        login = next(iter(_login(user_id)), None)
         return login if login is not None and self.user_can_authenticate(login) else None

@@ -123,7 +123,8 @@ def answer(
         earlier = idempotency.claim(key, now=now)
         if earlier is not None:
             return SurveyAnswer.objects.filter(uuid=earlier).first() if earlier else None
-        survey = Survey.objects.select_related("thread").filter(thread__number=number, thread__public=True).first()
+        public = Survey.objects.select_related("thread").filter(thread__number=number, thread__public=True)
+        survey = next(iter(public), None)
         if survey is None or (door in BY_WORKER and not by.can_somewhere(RECORD)):
             raise Http404
         _running(survey, now)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from django.db.models import QuerySet
 from django.utils import translation
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
@@ -45,7 +44,6 @@ _STANDING = (
     Voice.objects.exclude(state__in=Voice.GONE)
     .select_related("thread", "speaker")
     .only("place_path", "speaker_name", "speaker_phone", "thread__number", "speaker__id")
-    .order_by("pk")
 )
 
 
@@ -69,9 +67,9 @@ def drafts(voices: Iterable[Voice]) -> list[Draft]:
     return list(first.values())
 
 
-def _behind(matter: int) -> QuerySet[Voice]:
+def _behind(matter: int) -> list[Voice]:
     """The voices a matter stands on, with what `drafts` reads of them."""
-    return _STANDING.filter(links__matter_id=matter, links__undone_at__isnull=True)
+    return sorted(_STANDING.filter(links__matter_id=matter, links__undone_at=None), key=lambda voice: voice.pk)
 
 
 def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
@@ -79,7 +77,7 @@ def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
     told = [line for line in said if line.verb not in NOT_TOLD]
     if not told:
         return
-    voices = list(_behind(matter.pk))
+    voices = _behind(matter.pk)
     followers = following.people(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
         return
