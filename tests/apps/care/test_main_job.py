@@ -209,6 +209,14 @@ def test_who_helps_and_is_helped_is_not_sent_to_her_own_door(world: World) -> No
     assert (found.lines, [one.counts for one in found.alone]) == ((), [{"banned": 1}])
 
 
+def test_nobody_is_proposed_to_somebody_she_lives_with(world: World) -> None:
+    Person.objects.filter(pk=world.li.pk).update(household=world.wang.household)
+    needs(world.wang, world.worker)
+    helps(world.li, world.worker)
+    found = pairing.proposal(pairing.propose(path="BG/GH/", by=world.worker, now=NOON))
+    assert (found.lines, [one.counts for one in found.alone]) == ((), [{"banned": 1}])
+
+
 def test_where_nobody_has_room_left_a_change_moves_others_too(world: World) -> None:
     for number in range(12):
         needs(person(world, f"邻居{number}"), world.worker)

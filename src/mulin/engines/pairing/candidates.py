@@ -152,14 +152,17 @@ def refusal(helper: Helper, household: Household, walk: int, weights: Weights, *
     'sex'
 
     """
-    rules = (
-        ("too_far", walk > weights.farthest),
-        ("banned", banned),
-        ("sex", bool(household.only_sex) and helper.sex != household.only_sex),
-        ("skill", bool((household.needs & weights.required) - helper.skills)),
-        ("slots", bool(helper.slots and household.slots) and not helper.slots & household.slots),
-    )
-    return next((code for code, broken in rules if broken), None)
+    if walk > weights.farthest:
+        return "too_far"
+    if banned:
+        return "banned"
+    if household.only_sex and helper.sex != household.only_sex:
+        return "sex"
+    if weights.required and (household.needs & weights.required) - helper.skills:
+        return "skill"
+    if helper.slots and household.slots and helper.slots.isdisjoint(household.slots):
+        return "slots"
+    return None
 
 
 def edge_cost(helper: Helper, household: Household, walk: int, weights: Weights) -> int:
@@ -241,18 +244,17 @@ def candidates(
         seconds = walk[household.node][nodes] if len(nodes) else nodes
         near = np.flatnonzero((seconds >= 0) & (seconds <= weights.farthest)).tolist()
         counts[household.id]["too_far"] += len(fit) - len(near)
-        allowed: list[tuple[int, int, bool]] = []
-        for col in near:
-            helper, away = fit[col], int(seconds[col])
+        allowed: list[tuple[bool, int, int]] = []  # the helper of today sorts first, then the cheapest
+        for col, away in zip(near, seconds[near].tolist(), strict=True):
+            helper = fit[col]
             code = refusal(helper, household, away, weights, banned=(helper.id, household.id) in bans)
             if code:
                 counts[household.id][code] += 1
             else:
-                cost = edge_cost(helper, household, away, weights)
-                allowed.append((cost, col, helper.id == household.helper))
-        allowed.sort(key=lambda item: (not item[2], item[0], item[1]))
+                allowed.append((helper.id != household.helper, edge_cost(helper, household, away, weights), col))
+        allowed.sort()
         counts[household.id]["beyond_nearest"] = max(0, len(allowed) - k)
-        edges += [(row, col, cost, today) for cost, col, today in sorted(allowed[:k], key=lambda item: item[1])]
+        edges += sorted([(row, col, cost, not other) for other, cost, col in allowed[:k]])
     table = np.array(edges, np.int64).reshape(-1, 4)
     problem = Problem(
         [one.id for one in fit],

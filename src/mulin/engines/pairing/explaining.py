@@ -82,21 +82,16 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
     edges = edges[problem.capacity[problem.cols[edges]] > 0]
     cost = effective_cost(problem, plan.stability)[edges]
     price = plan.helper_price[problem.cols[edges]]
-    used = np.isin(edges, plan.edges)
+    used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)  # `isin` is slower
     load = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers))
     freed = [int(cost[rank]) + problem.load_cost[load[problem.cols[edges[rank]]] - 1] for rank in np.flatnonzero(used)]
     saved = max(freed) if freed else problem.unmet_cost(place, 0)
     more = np.where(used, 0, np.maximum(0, cost + price - saved))
-    options = [
-        (
-            Option(problem.helpers[int(problem.cols[edge])], int(cost[rank]), int(price[rank]), int(more[rank])),
-            rank,
-        )
-        for rank, edge in enumerate(edges.tolist())
-    ]
-    options.sort(key=lambda item: (item[0].more, item[0].cost, item[0].helper))
-    chosen = tuple(option for option, rank in options if used[rank])
-    others = tuple(option for option, rank in options if not used[rank])[:most]
+    names = [problem.helpers[col] for col in problem.cols[edges].tolist()]
+    ranked = sorted(zip(more.tolist(), cost.tolist(), names, price.tolist(), used.tolist(), strict=True))
+    chosen = tuple(Option(name, own, paid, extra) for extra, own, name, paid, taken in ranked if taken)
+    free = [one for one in ranked if not one[-1]][:most]
+    others = tuple(Option(name, own, paid, extra) for extra, own, name, paid, _taken in free)
     blocked: tuple[str, ...] = ()
     reason = "paired"
     if len(chosen) < int(problem.demand[place]):

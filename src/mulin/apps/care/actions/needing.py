@@ -158,5 +158,6 @@ def take(people: Sequence[Person], *, by: Viewer) -> Sequence[Person]:
     """Insist that the actor arranges help where they live, and keep others from writing about them until the end."""
     for path in {person.place_path for person in people}:
         need_at(by, VERB, path)
-    list(Person.objects.select_for_update(no_key=True).filter(pk__in=[row.pk for row in people]).order_by("pk"))
+    locking = Person.objects.select_for_update(no_key=True).filter(pk__in=[row.pk for row in people])
+    list(locking.order_by("pk").values_list("pk"))
     return people

@@ -26,8 +26,8 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.permission import need_at
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked, save_locked
-from mulin.core.refusals import need
+from mulin.core.records.locking import locked
+from mulin.core.refusals import Refusal, need
 
 HELPER, HOME = "helper", "home"
 ANSWERED = ["helper_yes_at", "home_yes_at"]
@@ -77,18 +77,12 @@ def adopt(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ())
     with acting(run.place_path, by=by, now=now) as acts:
         row = _settle(run, Run.State.ADOPTED, by, now)
         wanted = [line for line in proposal(row).lines if not line.stays and line.home not in without]
-        homes = {
-            str(one.uuid): one.person_id
-            for one in Assessment.objects.filter(
-                uuid__in=[line.home for line in wanted], ended_at=None, person__left_on=None
-            )
-        }
-        helpers = {
-            str(one.uuid): one
-            for one in Helper.objects.filter(
-                uuid__in=[line.helper for line in wanted], left_at=None, person__left_on=None
-            )
-        }
+        needing = Assessment.objects.filter(
+            uuid__in=[line.home for line in wanted], ended_at=None, person__left_on=None
+        )
+        helping = Helper.objects.filter(uuid__in=[line.helper for line in wanted], left_at=None, person__left_on=None)
+        homes = {str(name): person for name, person in needing.values_list("uuid", "person")}
+        helpers = {str(name): key for name, key in helping.values_list("uuid", "pk")}
         standing: dict[int, Pair] = {}
         barred = kept_apart(homes.values())  # the proposal may be older than a parting, or than another proposal
         there = Pair.objects.filter(state__in=OPEN, person__in=homes.values()).select_related("helper")
@@ -98,7 +92,7 @@ def adopt(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ())
                 standing[pair.person_id] = pair
         made = Pair.objects.bulk_create(
             Pair(
-                helper=helpers[line.helper],
+                helper_id=helpers[line.helper],
                 person_id=homes[line.home],
                 run=row,
                 replaces=standing.get(homes[line.home]),
@@ -154,19 +148,26 @@ def answer_many(*, willing: Mapping[str, Collection[str]], by: Viewer, now: date
     """
     with transaction.atomic():
         asked = Pair.objects.select_for_update().filter(uuid__in=willing).order_by("pk")
-        keys = [row.pk for row in asked if row.state == Pair.State.PROPOSED]
-        rows = list(Pair.objects.filter(pk__in=keys).select_related("person", "helper__person").order_by("pk"))
-        for row in rows:
-            need_at(by, VERB, row.person.place_path)
-            for side in willing[str(row.uuid)]:
-                _says(row, side, by, yes=True, now=now)
-        save_locked(rows, ANSWERED)
+        keys = [key for key, state in asked.values_list("pk", "state") if state == Pair.State.PROPOSED]
+        people = ("person__place_path", "person__uuid", "helper__person__uuid")
+        signed: dict[str, list[int]] = defaultdict(list)
+        for key, name, path, home, helper in Pair.objects.filter(pk__in=keys).values_list("pk", "uuid", *people):
+            need_at(by, VERB, path)
+            for side in willing[str(name)]:
+                _need_outsider(by, home if side == HELPER else helper)
+                signed["helper_yes_at" if side == HELPER else "home_yes_at"].append(key)
+        for column, pairs in signed.items():
+            Pair.objects.filter(pk__in=pairs, **{column: None}).update(**{column: now})
         return begin_ready(now=now)
 
 
+def _need_outsider(by: Viewer, other: UUID) -> None:
+    if among(by, other):
+        raise Refusal(_("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+
+
 def _says(row: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:
-    other = row.person if side == HELPER else row.helper.person
-    need(not among(by, other.uuid), _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+    _need_outsider(by, (row.person if side == HELPER else row.helper.person).uuid)
     if not yes:
         close(row, Pair.End.DECLINED, now, parted=row.last_on is None or side == HOME)
     elif side == HELPER:
@@ -204,7 +205,8 @@ def begin_ready(*, now: datetime) -> int:
         ready = {row.pk: row for row in locked_rows.select_related("person", "helper__person").order_by("pk")}
         people = [row.person_id for row in ready.values()]
         every = dict(needed.filter(person__in=people).values_list("person", "every"))
-        near = list(Pair.objects.filter(Q(helper__in=capacity) | Q(person__in=people), state__in=OPEN).order_by("pk"))
+        around = Pair.objects.filter(Q(helper__in=capacity) | Q(person__in=people), state__in=OPEN)
+        near = list(around.only("state", "helper", "person", "last_on").order_by("pk"))
         active: dict[int, set[int]] = defaultdict(set)
         for pair in near:
             if pair.state == Pair.State.ACTIVE:
@@ -219,7 +221,9 @@ def begin_ready(*, now: datetime) -> int:
             row.next_due = first_due(local_day(now), every[row.person_id])
             if row.covers and row.covers.next_due and row.first_on:
                 row.next_due = max(row.covers.next_due, row.first_on)
-        save_locked(begun, ["state", "began_at", "next_due"])
+        for day in {row.next_due for row in begun}:
+            due = Pair.objects.filter(pk__in=[row.pk for row in begun if row.next_due == day])
+            due.update(state=Pair.State.ACTIVE, began_at=now, next_due=day)
         notices.begun(begun, now)
         for pair in Pair.objects.filter(pk__in=ending).order_by("pk"):
             close(pair, ending[pair.pk], now)

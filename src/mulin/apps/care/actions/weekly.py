@@ -65,7 +65,7 @@ def plan_many(*, agreed: Sequence[Agreed], by: Viewer, now: datetime) -> list[Vi
         need(one.pair.includes(local_day(one.starts_at)), _("那一天不在替班的日子里。"))
     with transaction.atomic():
         held = Pair.objects.select_for_update().filter(pk__in=[one.pair.pk for one in agreed]).order_by("pk")
-        going = {row.pk for row in held if row.state == Pair.State.ACTIVE}
+        going = {key for key, state in held.values_list("pk", "state") if state == Pair.State.ACTIVE}
         running = Visit.objects.filter(pair__in=going, state__in=[State.PLANNED, State.BEGUN])
         going -= set(running.values_list("pair", flat=True))
         wanted = [one for one in agreed if one.pair.pk in going]
@@ -120,7 +120,7 @@ def type_in(*, slips: Sequence[Slip], by: Viewer, now: datetime) -> int:
 
 def _held(keys: Sequence[int]) -> list[Visit]:
     waiting = Visit.objects.select_for_update().filter(pk__in=keys).order_by("pk")
-    planned = [row.pk for row in waiting if row.state == State.PLANNED]
+    planned = [key for key, state in waiting.values_list("pk", "state") if state == State.PLANNED]
     return list(Visit.objects.filter(pk__in=planned).select_related("pair__person", "pair__helper__person"))
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from datetime import datetime
@@ -13,13 +13,14 @@ from mulin.apps.care.rules.by_hand import cover, nearest_first
 from mulin.apps.care.rules.chains import chains
 from mulin.apps.care.rules.codes import split
 from mulin.apps.care.rules.proposal import OTHERS, Alone, Line, Proposal
-from mulin.core.people.models import Consent, Purpose
+from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.records.days import local_day
 from mulin.engines import pairing
 
 KEEP_S = 7200  # when somebody leaves, no other pair is looked at anew unless it saves two hours of walking
 PRICE_S = 300  # breaking a pair to repair another must save five minutes' walk
 PLACES = 3
+LIVES, AWAY = ("person__household", "person__place__path", "person__place__kind"), ("away_from", "away_until")
 
 Alive = Callable[[int, int], None]  # how many households are told, and of how many
 
@@ -47,11 +48,24 @@ def kept_apart(people: Iterable[int]) -> set[tuple[str, int]]:
     return {(str(helper), person) for helper, person in banned.union(parted)}
 
 
+def _own(helpers: Iterable[Helper], homes: Iterable[Assessment]) -> frozenset[tuple[str, str]]:
+    """Helpers and households (by uuid) that are the same person, or live together."""
+
+    def roof(person: Person) -> tuple[int | None, int | None]:
+        return (None, person.pk) if person.household_id is None else (person.household_id, None)
+
+    living = defaultdict(list)
+    for helper in helpers:
+        living[roof(helper.person)].append(str(helper.uuid))
+    return frozenset((helper, str(home.uuid)) for home in homes for helper in living[roof(home.person)])
+
+
 def gather(path: str, now: datetime) -> Gathered:
     """Everybody who needs somebody below a path, and everybody there who helps."""
     homes = list(
         Assessment.objects.filter(ended_at=None, person__place_path__startswith=path, person__left_on=None)
         .select_related("person__place")
+        .only(*LIVES, "uuid", "risk", "needs", "dialect", "only_sex", "slots", "expires_on")
         .order_by("pk")
     )
     agreed = set(
@@ -67,6 +81,7 @@ def gather(path: str, now: datetime) -> Gathered:
     helpers = list(
         Helper.objects.filter(left_at=None, person__place_path__startswith=path, person__left_on=None)
         .select_related("person__place")
+        .only(*LIVES, "uuid", "capacity", "skills", "dialects", "sex", "slots", "trained_until", *AWAY)
         .order_by("pk")
     )
     refs = {row.person_id: str(row.uuid) for row in homes}
@@ -117,22 +132,12 @@ def gather(path: str, now: datetime) -> Gathered:
         )
         for row in helpers
     ]
-    own = frozenset(
-        (str(helper.uuid), str(home.uuid))
-        for helper in helpers
-        for home in homes
-        if helper.person_id == home.person_id
-        or (helper.person.household_id is not None and helper.person.household_id == home.person.household_id)
-    )
-    found = pairing.candidates(offered, asked, table, day=today, bans=bans | own)
+    found = pairing.candidates(offered, asked, table, day=today, bans=bans | _own(helpers, homes))
+    problem, walks = found.problem, table.tolist()
     nodes = {one.id: one.node for one in asked} | {one.id: one.node for one in offered}
-    problem = found.problem
-    walk = {
-        (problem.households[row], problem.helpers[col]): int(
-            table[nodes[problem.households[row]], nodes[problem.helpers[col]]]
-        )
-        for row, col in zip(problem.rows.tolist(), problem.cols.tolist(), strict=True)
-    }
+    edges = zip(problem.rows.tolist(), problem.cols.tolist(), strict=True)
+    named = ((problem.households[row], problem.helpers[col]) for row, col in edges)
+    walk = {(home, helper): walks[nodes[home]][nodes[helper]] for home, helper in named}
     return Gathered(found, walk, paired, {str(row.uuid): row.risk for row in homes}, buildings)
 
 

@@ -19,6 +19,7 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
 from mulin.core.records.days import local_day
+from mulin.core.records.locking import save_locked
 from mulin.core.refusals import Refusal, need
 from mulin.engines.ledger import Command, Posted, Refused, Result, Settings, in_force
 
@@ -82,7 +83,7 @@ def holders_of(people: Iterable[Person], *, by: Viewer, now: datetime) -> dict[i
         return found
     for row in fresh:
         row.account = number_of(row.pk)
-    Holder.objects.bulk_update(fresh, ["account"])
+    save_locked(fresh, ["account"])
     openings = [
         Command(
             f"open-{row.account}",

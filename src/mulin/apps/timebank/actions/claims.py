@@ -47,7 +47,7 @@ State = Help.State
 def on_help_confirmed(event: HelpConfirmed) -> None:
     """Help that was planned and confirmed elsewhere waits here for approval; told twice, it waits once."""
     people = Person.objects.filter(uuid__in={who for one in event.given for who in (one.helper, one.served) if who})
-    known = {str(person.uuid): person for person in people}
+    known = {str(name): key for name, key in people.values_list("uuid", "pk")}
     waiting = Help.objects.filter(uuid__in=[one.help for one in event.given]).values_list("uuid", flat=True)
     there = set(map(str, waiting))
     Help.objects.bulk_create(
@@ -56,8 +56,8 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
             state=State.CONFIRMED,
             service=one.service if one.service in Service.values else Service.VISIT,
             place_path=one.place_path,
-            helper=known[one.helper],
-            served=known.get(one.served),
+            helper_id=known[one.helper],
+            served_id=known.get(one.served),
             asked_at=one.planned_at,
             planned_at=one.planned_at,
             planned_from=one.planned_from,
@@ -81,7 +81,7 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
         one = given[str(row.uuid)]
         if row.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
             row.remember(row.recorder, row.confirmer)
-            row.helper, row.served, row.place_path = known[one.helper], known.get(one.served), one.place_path
+            row.helper_id, row.served_id, row.place_path = known[one.helper], known.get(one.served), one.place_path
             row.recorder, row.confirmer = bare(one.recorder), bare(one.confirmer)
             row.state, row.approver, row.why, row.decided_at = State.CONFIRMED, "", "", None
         row.objection, row.objection_words, row.objected_at, row.answer = "", "", None, ""
