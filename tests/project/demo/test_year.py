@@ -9,8 +9,11 @@ import pytest
 from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
+from mulin.apps.care.models import FollowUp, Helper, Pair, Visit
+from mulin.apps.care.queries.due import overdue
 from mulin.apps.election.models import Election, Pledge
 from mulin.apps.election.queries.file import of
+from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core import measuring
@@ -47,6 +50,15 @@ def test_one_election_is_over_and_one_is_today(demo: build.Built) -> None:
     assert (over.phase, over.boxes.count(), over.candidates.exclude(office=None).count()) == ("done", 4, 5)
     assert (coming.phase, local_day(coming.starts_at), coming.candidates.count()) == ("preparing", demo.today, 7)
     assert of(coming).headcount == (41, 38)
+
+
+def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.Built) -> None:
+    assert Counter(Helper.objects.values_list("kind", flat=True)) == {"party": 101, "volunteer": 1000}  # one left
+    assert Pair.objects.filter(state=Pair.State.ACTIVE).count() >= 1095  # a helper may have left this week
+    assert Visit.objects.filter(state=Visit.State.CONFIRMED).datetimes("ended_at", "month").count() >= 11
+    assert Help.objects.filter(state=Help.State.CREDITED).values("home_path").distinct().count() == 15
+    assert 3 <= overdue(Pair.objects.all(), demo.today).count() <= 20
+    assert FollowUp.objects.filter(kind=FollowUp.Kind.NOT_MET, done_at=None).exists()
 
 
 def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo: build.Built) -> None:

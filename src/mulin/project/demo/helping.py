@@ -1,50 +1,52 @@
 """百名党员助百老，千名义工助千困: a hundred party members and a thousand volunteers, each with somebody to look after.
 
-Three communities began a year ago, with their old; their volunteers joined in autumn, and all others four weeks ago. It
-is done as at a counter: lists come in, signed forms are typed in, a week's visits are agreed on and its slips follow.
+Three communities began a year ago, with their old; their volunteers joined a month ago. The others followed twelve days
+later, the most urgent households first. It is done as at a counter: lists come in, signed forms are typed in, and
+`rounds` of visits follow.
 """
 
 from __future__ import annotations
 
-import heapq
-import random
 from collections.abc import Callable, Iterator, Sequence
 from datetime import date, datetime, time, timedelta
 from functools import partial
 
-from mulin.apps.care.actions import faces, follow_ups, leaving, near, needing, pairing, visits, weekly
+from django.db.models import Q
+
+from mulin.apps.care.actions import faces, leaving, near, needing, notices, pairing
 from mulin.apps.care.actions.needing import Needed, Offer
-from mulin.apps.care.actions.weekly import Agreed, Slip
-from mulin.apps.care.models import Contact, FollowUp, Helper, Pair, Run, Visit
+from mulin.apps.care.models import Contact, Helper, Pair, Run
 from mulin.apps.care.queries import near as near_queries
-from mulin.apps.care.queries import week
 from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import found_group, join
 from mulin.core.groups.models import Kind
+from mulin.core.notifications import personal
 from mulin.core.people.models import Person
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.records.days import local_day
 from mulin.project.demo.cast import WORKERS
 from mulin.project.demo.portraits import face
+from mulin.project.demo.rounds import FIRST_ROUND, LAST_ROUND, RHYTHM, Rounds
 from mulin.project.demo.schedule import YEAR, day_of
 from mulin.project.demo.telling import Stage
 
 PARTY, VOLUNTEERS = 100, 1000
 FIRST = ("GH", "YX", "XZ")  # who began
-BEGUN, JOINED, EVERYWHERE = 12, YEAR - 45, YEAR - 27
+NAMED, BEGUN, JOINED, EVERYWHERE = 12, FIRST_ROUND - 7, YEAR - 30, YEAR - 18
+ANSWERED, AGREED = 3, 4  # days until the letters are back, and from then until the first visits are agreed on
 SOONEST = 45
-ASKED = (YEAR - 60, YEAR - 30)  # residents ask a contact to get in touch
+ASKED = YEAR - 60  # residents ask a contact to get in touch
 SLOW = {"HT", "PP"}  # where it once took three days
 OLD, RETIRED, ABLE = 75, 66, range(20, 72)
 MOST = 3  # of three residents one helps and one is helped, where there are few
-RINGS = 9  # of so many who go one has no slip and rings the community
+URGENT = 5  # of so many new pairs one began at once and has had a visit; the others began yesterday
+FACES = 1  # helpers of a branch who show their faces, beside those who visit somebody with a card
+OF_THE_PARTY = Q(helper__kind="party")
 WORDING = "为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。"
-
-Act = Callable[[datetime], object]
 
 
 def live(stage: Stage, communities: set[str]) -> Iterator[Iterator[datetime]]:
-    """One play for each community, as large as the community is."""
+    """One play for each community, as large as the community is, and one for the office."""
     known: dict[str, list[Person]] = {}
     for (home, _name), person in stage.people.items():
         if person.birth_year:
@@ -55,7 +57,9 @@ def live(stage: Stage, communities: set[str]) -> Iterator[Iterator[datetime]]:
     for turn, code in enumerate(codes):
         if code in communities:
             most = len(known[code]) // MOST
-            yield Helping(stage, code, turn, known[code], (min(party[turn], most), min(volunteers[turn], most))).play()
+            wanted = {"party": min(party[turn], most), "volunteer": min(volunteers[turn], most)}
+            yield Helping(stage, code, turn, known[code], wanted).play()
+    yield monthly(stage)
 
 
 def shares(total: int, sizes: Sequence[int]) -> list[int]:
@@ -80,54 +84,35 @@ def last_may(today: date) -> int:
     return max(SOONEST, YEAR - (today - may).days)
 
 
-class Helping:
-    """How one community pairs its people, and who visits whom."""
+def monthly(stage: Stage) -> Iterator[datetime]:
+    """Through the year the sub-district office arranges the party members' visits, for all who began."""
+    office = Rounds(stage, stage.ground.street.path, stage.cast.office(0))
+    for day in range(FIRST_ROUND + RHYTHM, LAST_ROUND, RHYTHM):
+        office.at(day, time(9), partial(office.agree, OF_THE_PARTY))
+    return office.play()
 
-    def __init__(self, stage: Stage, community: str, turn: int, people: list[Person], wanted: tuple[int, int]) -> None:
-        self.stage, self.community = stage, community
-        self.chance = random.Random(f"helping {community}")  # noqa: S311 - a made-up town
-        self.worker = stage.cast.worker(community, 0)
+
+class Helping(Rounds):
+    """How one community pairs its people."""
+
+    def __init__(self, stage: Stage, community: str, turn: int, people: list[Person], wanted: dict[str, int]) -> None:
+        super().__init__(stage, stage.ground.communities[community].path, stage.cast.worker(community, 0))
+        self.community, self.wanted = community, wanted
         self.colleague = stage.cast.other_than(community, self.worker.ref)
-        self.path = stage.ground.communities[community].path
         self.free = self.chance.sample(people, len(people))
-        self.agenda: list[tuple[datetime, int, Act]] = []
-        self.count = 0
-        began = community in FIRST
-        self._at(BEGUN, time(9, turn), self._name)
-        for number, day in enumerate(ASKED):
-            self._at(day + turn, time(10 + number), self._ask_contact)
-        first = BEGUN if began else EVERYWHERE + turn % 3
-        spare = community == FIRST[0]  # one more than there are old people: in May somebody leaves
-        then = JOINED if began else first
-        self._at(first, time(14, turn), partial(self._gather, "party", wanted[0], spare))
-        self._at(then, time(14, 20 + turn), partial(self._gather, "volunteer", wanted[1], False))
-        for day in sorted({first, then}):
-            self._at(day, time(15, turn), self._propose)
-        monday = first + 7 - day_of(stage.today, first).weekday()
-        for day in range(monday, YEAR, 7):
-            self._at(day, time(8, 40 + turn), self._type_in)
-            self._at(day, time(9, 10 + turn), self._agree)
-            if day >= JOINED:  # now they are too many for one morning, and on Friday most slips are in
-                self._at(day + 4, time(16, turn), self._type_in)
-        if spare:
-            self._at(last_may(stage.today), time(10), self._leave)
-
-    def play(self) -> Iterator[datetime]:
-        """One thing after another."""
-        while self.agenda:
-            at, _order, act = heapq.heappop(self.agenda)
-            yield at
-            act(at)
-
-    def _at(self, day: int, hour: time, act: Act) -> None:
-        self._later(datetime.combine(day_of(self.stage.today, day), hour, tzinfo=ZONE), act)
-
-    def _later(self, at: datetime, act: Act) -> None:
-        self.count += 1
-        heapq.heappush(self.agenda, (at, self.count, act))
+        self.at(NAMED, time(9, turn), self._name)
+        self.at(ASKED + turn, time(10), self._ask_contact)
+        if community in FIRST:
+            self.at(BEGUN, time(14, turn), partial(self._gather, ["party"]))
+            self.at(JOINED, time(14, turn), partial(self._gather, ["volunteer"]))
+            self.at(LAST_ROUND, time(9, turn), partial(self.agree, OF_THE_PARTY, last=True))
+        else:
+            self.at(EVERYWHERE + turn % 2, time(14, turn), partial(self._gather, ["party", "volunteer"]))
+        if community == FIRST[0]:
+            self.at(last_may(stage.today), time(8), self._leave)
 
     def _name(self, now: datetime) -> None:
-        """Who is there for every door."""
+        """Who is there for every door; not every grid worker has had a photo taken yet."""
         place = self.stage.ground.communities[self.community]
         names = WORKERS[self.community]
         for role, name in ((Contact.Role.WORKER, names[0]), (Contact.Role.GRID, names[-1])):
@@ -138,7 +123,7 @@ class Helping:
                 name=name,
                 phone=place.phone,
                 hours=hours,
-                photo=face(name),
+                photo=face(name) if self.community in FIRST or role == Contact.Role.WORKER else b"",
                 agreed=True,
                 by=self.worker,
                 now=now,
@@ -150,11 +135,11 @@ class Helping:
         person = next((row for row in self.free if self._age(row) > RETIRED), None)
         if person is None:  # a small town, where everybody old has a helper
             return
-        contact = near_queries.nearest(person.place_path)[self.count % 2]
+        contact = near_queries.nearest(person.place_path)[person.pk % 2]
         asked = near.ask(contact=contact, person=person, by=self.worker, now=now)
         wait = timedelta(days=3) if self.community in SLOW else timedelta(hours=5)
         self.stage.done += 2
-        self._later(now + wait, lambda then: near.answered(asked=asked, by=self.worker, now=then))
+        self.later(now + wait, lambda then: near.answered(asked=asked, by=self.worker, now=then))
 
     def _age(self, person: Person) -> int:
         return self.stage.today.year - (person.birth_year or self.stage.today.year)
@@ -168,12 +153,12 @@ class Helping:
         self.free = [row for row in self.free if row.pk not in found]
         return list(found.values())
 
-    def _gather(self, kind: str, wanted: int, spare: bool, now: datetime) -> None:  # noqa: FBT001 - one of a list
-        """The roll of the branch or the team comes in, and a stack of forms that were signed at home."""
-        today, chance = local_day(now), self.chance
+    def _choose(self, kind: str) -> tuple[list[Person], list[Person]]:
+        """Who helps, and who is helped."""
+        spare = kind == "party" and self.community == FIRST[0]  # one more than there are old people: she leaves in May
         cards = {viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community}
         self.free.sort(key=lambda row: str(row.uuid) not in cards)  # who holds a card sees it on her own page
-        helpers = self._take(wanted + spare, lambda age: age in ABLE)
+        helpers = self._take(self.wanted[kind] + spare, lambda age: age in ABLE)
         wanted = len(helpers) - spare
         if kind == "party":
             homes = self._take(wanted, lambda age: age >= OLD, lambda age: age >= RETIRED)
@@ -181,29 +166,35 @@ class Helping:
             homes[: len(both)] = both
         else:
             homes = self._take(wanted, lambda age: age >= RETIRED, lambda age: age >= ABLE.stop, lambda age: age > 16)
-        until = today + timedelta(days=366)
-        offers = [
-            (
-                person,
-                Offer(
-                    kind,
-                    until,
-                    skills=chance.sample(list(NEEDS), 4),
-                    dialects=["local", "mandarin"],
-                    slots=chance.choice([(), (), ("week-pm", "weekend"), ("evening", "weekend", "week-am")]),
-                ),
-            )
-            for person in helpers
-        ]
+        return helpers, homes
+
+    def _gather(self, kinds: Sequence[str], now: datetime) -> None:
+        """The roll of the branch or the team comes in, and a stack of forms that were signed at home."""
+        today = local_day(now)
+        offers: list[tuple[Person, Offer]] = []
+        needed: list[tuple[Person, Needed]] = []
+        for kind in kinds:
+            helpers, homes = self._choose(kind)
+            offers += [(person, self._offer(kind, today)) for person in helpers]
+            needed += [(person, self._needs(person, today)) for person in homes]
         rows = needing.enlist_many(listed=offers, by=self.worker, now=now)
-        if kind == "party" and self.community in FIRST:
+        if "volunteer" not in kinds:
             self._branch(rows, now)
-        needed = [(person, self._needs(person, today)) for person in homes]
         needing.assess_many(listed=needed, wording=WORDING, by=self.worker, now=now)
         self.stage.done += 2
+        self.later(now + timedelta(hours=1), self._propose)
+
+    def _offer(self, kind: str, today: date) -> Offer:
+        return Offer(
+            kind,
+            today + timedelta(days=366),
+            skills=self.chance.sample(list(NEEDS), 4),
+            dialects=["local", "mandarin"],
+            slots=self.chance.choice([(), (), ("week-pm", "weekend"), ("evening", "weekend", "week-am")]),
+        )
 
     def _branch(self, rows: Sequence[Helper], now: datetime) -> None:
-        """Those of the branch that began belong to it, and their faces are shown to who will open the door."""
+        """Those of the branch that began belong to it."""
         place = self.stage.ground.communities[self.community]
         name, english = f"{place.name}党支部", f"{place.name_en} Party Branch"
         branch = found_group(
@@ -217,8 +208,7 @@ class Helping:
         )
         for row in rows:
             join(group=branch, person=row.person, by=SYSTEM, now=now)
-            faces.show(row=row, photo=face(row.person.name), agreed=True, by=self.worker, now=now)
-        self.stage.done += 1 + 2 * len(rows)
+        self.stage.done += 1 + len(rows)
 
     def _propose(self, now: datetime) -> None:
         """The best pairs of everybody who is on the lists."""
@@ -239,70 +229,41 @@ class Helping:
 
     def _look_through(self, run: Run, now: datetime) -> None:
         """A colleague reads the proposal before anybody is asked."""
-        self._later(now + timedelta(minutes=20), partial(self._adopt, run))
+        self.later(now + timedelta(minutes=20), partial(self._adopt, run))
 
     def _adopt(self, run: Run, now: datetime) -> None:
-        """Letters go to both sides; three days later their slips are back."""
+        """Letters go to both sides; three days later their slips are back, or the first stack of them."""
         made = pairing.adopt(run=run, by=self.colleague, now=now)
         self.stage.done += 2
+        all_at_once = self.community == FIRST[0] or local_day(now) < day_of(self.stage.today, JOINED)
+        stack = len(made) if all_at_once else -(-len(made) // URGENT)
+        self.later(now + timedelta(days=ANSWERED), partial(self._first_answers, run, made[:stack]))
+        if made[stack:]:
+            self.at(YEAR - 1, now.time(), partial(self._answers, made[stack:]))
+
+    def _answers(self, made: Sequence[Pair], now: datetime) -> None:
+        """Both sides hand their slips in at the counter, and hear there who the other is."""
         willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in made}
-        self._later(now + timedelta(days=3), partial(self._answers, willing))
-
-    def _answers(self, willing: dict[str, list[str]], now: datetime) -> None:
         pairing.answer_many(willing=willing, by=self.worker, now=now)
-        self.stage.done += 1
-
-    def _agree(self, now: datetime) -> None:
-        """On Monday everybody who is due is rung up, and the week's visits are agreed on."""
-        rows = list(week.due(self.worker, local_day(now)))
-        agreed = [Agreed(one.pair, one.starts_at, one.service) for one in week.proposed(rows, local_day(now))]
-        if not agreed:
-            return
-        made = weekly.plan_many(agreed=agreed, by=self.worker, now=now)
-        self.stage.done += 1
-        for number, visit in enumerate(made):
-            if number % RINGS == RINGS - 1:
-                self._later(visit.starts_at + timedelta(minutes=3), partial(self._go, visit))
-
-    def _go(self, visit: Visit, now: datetime) -> None:
-        """She rings when she comes and when she leaves; the next day somebody else asks whether it was so."""
-        if not Visit.objects.filter(pk=visit.pk, state=Visit.State.PLANNED).exists():
-            return
-        visits.begin(visit=visit, how="phone", by=self.worker, now=now)
-        left = now + timedelta(minutes=self.chance.randint(30, 55))
-        visits.end(visit=visit, outcome="well", by=self.worker, now=left)
+        personal.said([notices.about(pair) for pair in made], by=self.worker, now=now)
         self.stage.done += 2
-        self._later(left + timedelta(days=1), partial(self._confirm, visit))
 
-    def _confirm(self, visit: Visit, now: datetime) -> None:
-        visits.confirm(visit=visit, happened=True, by=self.colleague, now=now)
-        self.stage.done += 1
+    def _first_answers(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
+        """The pairs begin, and their first visits follow."""
+        self._answers(made, now)
+        if self.community in FIRST:
+            self._faces(run, now)
+            self.later(now + timedelta(hours=1), self.follow_up)  # some took the place of others
+        self.later(now + timedelta(days=AGREED), partial(self.agree, Q(run=run)))
 
-    def _type_in(self, now: datetime) -> None:
-        """The slips of the week that was, signed by who was visited."""
-        written = [
-            Slip(
-                visit,
-                visit.starts_at + timedelta(minutes=self.chance.randint(0, 9)),
-                visit.ends_at - timedelta(minutes=self.chance.randint(0, 20)),
-                self.chance.choices(["well", "thing", "nobody"], [18, 2, 1])[0],
-                signed=True,
-            )
-            for visit in week.on_paper(self.worker, now)
-        ]
-        if written:
-            weekly.type_in(slips=written, by=self.worker, now=now)
-            self.stage.done += 1
-            self._later(now + timedelta(hours=1), self._follow_up)
-
-    def _follow_up(self, now: datetime) -> None:
-        """The worker rings about what the visits found; the last week leaves something for the visitor to do."""
-        rows = FollowUp.objects.filter(done_at=None, pair__person__place_path__startswith=self.path).order_by("pk")
-        if self.community == FIRST[0] and (self.stage.today - local_day(now)).days < 7:
-            rows = rows.exclude(kind=FollowUp.Kind.FOUND)
-        for row in rows:
-            follow_ups.finish(row=row, result=FollowUp.Result.SPOKE, by=self.worker, now=now)
-            self.stage.done += 1
+    def _faces(self, run: Run, now: datetime) -> None:
+        """Some party members agree that their faces are shown to who will open the door."""
+        cards = {viewer.person for viewer in self.stage.cards.values()}
+        pairs = run.pairs.filter(OF_THE_PARTY, helper__photo=None).select_related("person", "helper__person")
+        for number, pair in enumerate(pairs.order_by("pk")):
+            if number < FACES or cards & {str(pair.person.uuid), str(pair.helper.person.uuid)}:
+                faces.show(row=pair.helper, photo=face(pair.helper.person.name), agreed=True, by=self.worker, now=now)
+                self.stage.done += 1
 
     def _leave(self, now: datetime) -> None:
         """A helper moves to her daughter's town; who takes over is proposed in the same minute."""
@@ -311,6 +272,6 @@ class Helping:
         helper = next(row for row in busy.select_related("person").order_by("pk") if str(row.person.uuid) not in own)
         run = leaving.leave(helper=helper, by=self.worker, now=now)
         self.stage.done += 1
-        self._later(now + timedelta(hours=1), self._follow_up)
+        self.later(now + timedelta(hours=1), self.follow_up)
         if run is not None:
             self._look_through(run, now)

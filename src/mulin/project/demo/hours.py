@@ -15,6 +15,7 @@ from mulin.core.groups import actions as groups
 from mulin.core.people.models import Person
 from mulin.core.records.days import local_day, midnight
 from mulin.core.refusals import Refusal
+from mulin.project.demo.rounds import FIRST_ROUND, RHYTHM
 from mulin.project.demo.schedule import YEAR, day_of
 from mulin.project.demo.telling import Stage
 
@@ -22,9 +23,9 @@ Play = Iterator[datetime]
 HOUR = timedelta(hours=1)
 LONG = 1.5 * HOUR
 KINDS = ("company", "errands", "clinic", "phone", "repairs", "visit", "papers")
-EVERY, FIRST, FORGED = 18, 40, 300  # days
-RECENT = FIRST + 40 * 7  # from then on the office approves weekly
-OLD = 3  # more neighbours in a community who are helped now and then
+EVERY, FIRST, FORGED = 54, 40, 300  # days; the last help falls on yesterday
+APPROVED = (*range(FIRST_ROUND + 5, YEAR - 27, RHYTHM), YEAR - 14, YEAR - 3)  # when slips were typed in
+OLD = 2  # more neighbours in a community who are helped now and then
 
 
 class Neighbours:
@@ -72,16 +73,17 @@ class Neighbours:
         return claims.approve(row=row, by=self.worker(1), now=now)
 
     def live(self) -> Play:
-        """One help every eighteen days, from the arrangement to the card; the last ones still wait somewhere."""
-        for turn, day in enumerate(range(FIRST + self.turn, YEAR + 3, EVERY * (3 if self.turn else 1))):
+        """One help every two months or so, from the arrangement to the card; the last ones still wait somewhere."""
+        first, every = (FIRST + 2 * self.turn * EVERY + 1, 4 * EVERY) if self.turn else (FIRST, EVERY)
+        for turn, day in enumerate(range(first, YEAR + 3, every)):
             begun = midnight(day_of(self.stage.today, day)) + 14 * HOUR
             helper, kind = self.helpers[turn % len(self.helpers)], KINDS[turn % len(KINDS)]
             yield begun - 28 * HOUR
             row = self.plan(helper, self.served, kind, begun, begun - 28 * HOUR)
             yield begun + 3 * HOUR
             row = self.give(row, begun + 3 * HOUR)
-            if day > YEAR - EVERY:
-                continue  # still to be approved this morning
+            if self.turn or day > YEAR - EVERY:
+                continue  # left to the office, or still to be approved this morning
             yield begun + 20 * HOUR
             row = self.approve(row, begun + 20 * HOUR)
             if row.state == Help.State.HELD:  # the two help each other
@@ -179,13 +181,13 @@ def team(stage: Stage, some: Neighbours, members: list[Person]) -> Play:
     stage.done += 1 + len(members)
 
 
-def weekly(stage: Stage) -> Play:
-    """Monthly, then weekly, the office approves what workers recorded and others confirmed; the last week still waits.
+def piles(stage: Stage) -> Play:
+    """The office approves the pile of what workers recorded and others confirmed; the last days still wait.
 
     Two plans of one afternoon are no forgery, but only one of them counts.
     """
     by = stage.cast.office(1)
-    for day in (*range(FIRST, RECENT, 28), *range(RECENT, YEAR - 6, 7)):
+    for day in APPROVED:
         now = midnight(day_of(stage.today, day)) + 16 * HOUR
         yield now
         pile = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
@@ -224,7 +226,7 @@ def settle(stage: Stage) -> Play:
 
 def live(stage: Stage) -> Iterator[Play]:
     """In every community where somebody of the stories holds a neighbour card."""
-    yield weekly(stage)
+    yield piles(stage)
     yield settle(stage)
     before: Neighbours | None = None
     for (community, name), viewer in stage.cards.items():

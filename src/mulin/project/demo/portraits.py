@@ -9,7 +9,7 @@ from PIL import Image, ImageDraw
 
 from mulin.project.demo.drawing import BLUE, GREEN, INK, MOSS, PAPER, SKIN, WARM, Brush
 
-SIDE = 960  # drawn twice as large as it is kept
+SIDE = 960  # drawn three times as large as it is kept
 BEHIND = ("#e3ddcc", "#d9e4dc", "#eadfd0", "#dbe2e6")
 HAIR = ("#2b2724", "#3b322c", "#4a3f37", "#6f6a66")
 
@@ -41,5 +41,5 @@ def face(name: str) -> bytes:
         b.line([(middle - 20, 495), (middle + 20, 495)], INK, 9)
     b.draw.arc((middle - 70, 520, middle + 70, 625), 25, 155, fill="#9a4a36", width=13)
     out = io.BytesIO()
-    image.reduce(2).save(out, "JPEG", quality=88)
+    image.reduce(3).save(out, "JPEG", quality=88)
     return out.getvalue()
