@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
-from datetime import date, timedelta
+from dataclasses import replace
+from datetime import date, datetime, timedelta
 from typing import cast
 
 import pytest
+from django.db.models import Q, QuerySet
 
 from mulin.apps.voice.actions import answering
+from mulin.apps.voice.models import Matter
+from mulin.core.access.actions import grant_role
 from mulin.core.access.hands import Hand
+from mulin.core.access.models import Login
+from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct
 from mulin.core.records import owed
@@ -16,7 +22,7 @@ from mulin.core.records.days import midnight
 from tests.apps.surveys import surveys
 from tests.apps.voice.test_main_job import heard, opened
 from tests.browsers import signed_in
-from tests.world import build, later
+from tests.world import NOON, build, later
 
 pytestmark = pytest.mark.django_db
 
@@ -79,3 +85,34 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     assert hand() == Hand(world.worker.name, taken=True, mine=True)
     worker.post("/desk/tasks/", {"leave": task})
     assert not hand().taken
+
+
+def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
+    world = build()
+    notifications.tell(app=direct.APP, about="", text="明天开会。", drafts=[direct.to_person(world.wang)], now=later())
+    office = signed_in("office-1", "office", world.street)
+    for name, place in (("yx-worker", world.yx), ("gh-colleague", world.gh)):
+        grant_role(Login.objects.get(username=name), role="secretary", place=place, by=SYSTEM, now=NOON)
+    head = world.colleague.name
+    for browser in (office, signed_in("gh-worker", "worker", world.gh)):
+        (group,) = browser.get("/desk/tasks/?kind=notifications.tell").context["task_groups"]
+        assert group.rows[0][1] == Hand(head, head=True)
+    assert f"还没有人接手，{head}负责" in office.get("/desk/").text
+
+
+def test_a_kind_is_only_built_where_its_sign_stands(monkeypatch: pytest.MonkeyPatch) -> None:
+    world = build()
+    (judgement,) = (kind for kind in owed.kinds() if kind.name == "voice.judgement")
+    built: list[Viewer] = []
+
+    def rows(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+        built.append(viewer)
+        return Matter.objects.all()
+
+    kind = replace(judgement, rows=rows, sign=owed.Sign(Matter, Q()))
+    monkeypatch.setattr(owed, "_KINDS", {kind.name: kind})
+    assert owed.waiting(world.worker, now=later()) == []
+    opened(world, heard(world).voice.thread.number)
+    assert owed.waiting(Viewer(grants=(Grant(kind.verb, world.yx.path),)), now=later()) == []
+    assert len(owed.waiting(world.worker, now=later())) == 1
+    assert built == [world.worker]

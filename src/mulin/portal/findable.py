@@ -53,6 +53,7 @@ from mulin.portal.addresses import PAGES
 from mulin.portal.finding import Cells, Source
 
 NUMBER = "thread__number"
+NUMBERS = (NUMBER, "number")  # columns in which no Chinese word need be looked for
 ELSEWHERE = ("voice", "matter", "survey", "meeting", "activity", "contract", "article", "association", "lesson")
 
 
@@ -61,7 +62,8 @@ def _each(words: str, *columns: str, phone: str = "") -> Q:
     found = Q()
     for word in words.split():
         ways = {word, plain(word)} - {""}
-        found &= reduce(or_, (Q(**{f"{column}__icontains": way}) for column in columns for way in ways))
+        tried = [(column, way) for column in columns for way in ways if way.isascii() or column not in NUMBERS]
+        found &= reduce(or_, (Q((f"{column}__icontains", way)) for column, way in tried), Q()) or Q(pk__in=[])
     digits = phone and phones.looked_up(words)
     return found | Q(bare__contains=digits) if digits else found
 
@@ -324,6 +326,7 @@ FOR_STAFF = (
         {**_ARTICLE, "day": "made_at", "label": "state"},
         dict(State.choices),
         read=_said,
+        verb="press.write",
     ),
     Source(
         "mediations",
@@ -331,6 +334,7 @@ FOR_STAFF = (
         _plain(Case.objects.all, NUMBER, purpose="work"),
         _numbered("mediation:case"),
         {"key": NUMBER, "head": NUMBER},
+        verb="matter.open",
     ),
     Source(
         "diary",

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from django.db.models import Case, Expression, Q, QuerySet, Value, When, Window
+from django.db.models import Case, Expression, Func, Q, QuerySet, Value, When, Window
 from django.db.models.functions import RowNumber
 from django.utils.functional import Promise
 
@@ -26,7 +26,7 @@ class Source:
     """Rows that are found, and the columns (named in `CELLS`) that say what each is.
 
     Sources with one `code` share a section. `labels` gives the words for the codes in the column `label`.
-    With `near`, those of the visitor's own community come first.
+    With `near`, those of the visitor's own community come first. With `verb`, only its holders are asked about.
     """
 
     code: str
@@ -38,6 +38,12 @@ class Source:
     order: tuple[str, ...] = ("-pk",)
     near: bool = False
     read: Callable[[str], str] = str
+    verb: str = ""
+
+    @property
+    def named(self) -> list[str]:
+        """The cells that it has, in the order of `CELLS`."""
+        return [name for name in CELLS if name in self.columns]
 
 
 @dataclass(frozen=True)
@@ -51,18 +57,20 @@ class Found:
     phone: str
 
 
-def _part(turn: int, source: Source, viewer: Viewer, words: str, *, most: int, home: str) -> QuerySet[Any]:
-    rows, order = source.find(viewer, words), list[str | Expression](source.order)
+def _part(turn: int, source: Source, rows: QuerySet[Any], *, most: int, home: str) -> QuerySet[Any]:
+    order = list[str | Expression](source.order)
     if source.near and home:
         order.insert(0, Case(When(Q((f"{source.columns['path']}__startswith", home)), then=0), default=1))
-    keys = (rows if rows.ordered and order == ["-pk"] else rows.order_by(*order)).values("pk")[:most]
-    line = Line(*(source.columns.get(name, Value("")) for name in CELLS))
+    newest = order == ["-pk"]
+    keys = (rows if rows.ordered and newest else rows.order_by(*order)).values("pk")[:most]
+    rank = Func("pk", template="-%(expressions)s") if newest else Window(RowNumber(), order_by=order)
+    line = Line(*(source.columns[name] for name in source.named))
     shown: QuerySet[Any] = rows.model.objects.filter(pk__in=keys).order_by()
-    return shown.values_list(Value(turn), Window(RowNumber(), order_by=order), line)
+    return shown.values_list(Value(turn), rank, line)
 
 
 def _found(source: Source, written: str) -> Found:
-    row = dict(zip(CELLS, cells(written, len(CELLS)), strict=True))
+    row = dict.fromkeys(CELLS, "") | dict(zip(source.named, cells(written, len(source.columns)), strict=True))
     label = source.labels.get(row["label"]) or title(row["label"], row["label_en"])
     beside = (label, row["path"] and community_title(row["path"]), row["day"] and day(day_of(row["day"])))
     head, text = title(row["head"], row["head_en"]), source.read(title(row["text"], row["text_en"]))
@@ -72,8 +80,12 @@ def _found(source: Source, written: str) -> Found:
 
 def find(sources: Sequence[Source], viewer: Viewer, words: str, *, most: int, home: str = "") -> dict[str, list[Found]]:
     """The first `most` results of each source, by the code of its section."""
-    first, *rest = (_part(turn, source, viewer, words, most=most, home=home) for turn, source in enumerate(sources))
+    parts = [
+        _part(turn, source, source.find(viewer, words), most=most, home=home)
+        for turn, source in enumerate(sources)
+        if not source.verb or viewer.can_somewhere(source.verb)
+    ]
     found: dict[str, list[Found]] = {}
-    for turn, _rank, written in sorted(first.union(*rest, all=True) if rest else first):
+    for turn, _rank, written in sorted(parts[0].union(*parts[1:], all=True)) if parts else ():
         found.setdefault(sources[turn].code, []).append(_found(sources[turn], written))
     return found

@@ -42,7 +42,7 @@ def grouped(tasks: list[owed.Task], viewer: Viewer, today: date, most: int = FEW
             group.tasks.append(task)
         else:
             group.more += 1
-    known = hands.of([task for group in groups.values() for task in group.tasks], viewer)
+    known = hands.of([task for group in groups.values() for task in group.tasks], viewer, today)
     for group in groups.values():
         group.rows = [(task, known[hands.mark(task)]) for task in group.tasks]
     return list(groups.values())

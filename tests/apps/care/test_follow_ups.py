@@ -9,7 +9,9 @@ import pytest
 
 from mulin.apps.care.actions import absence, follow_ups, pairing, visits
 from mulin.apps.care.models import FollowUp, Pair, Visit
+from mulin.core.access import hands
 from mulin.core.people.actions.moving import mark_left, stay
+from mulin.core.records.owed import Task
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import arranged, helps, needs, news, paired, person, seen_by, tasks, visited
 from tests.browsers import signed_in
@@ -27,19 +29,24 @@ def test_the_neighbour_hears_who_comes_and_when_and_that_it_is_off(world: World,
     assert "不用等" in news(world.wang)
 
 
+def owner(task: Task, world: World) -> str:
+    (hand,) = hands.of([task], world.worker, task.due).values()
+    return hand.name if hand.taken else ""
+
+
 @pytest.mark.parametrize("outcome", ["danger", "nobody"])
 def test_a_danger_stays_on_today_until_somebody_dealt_with_it(world: World, pair: Pair, outcome: str) -> None:
     visited(pair, world.worker, outcome)
     visited(pair, world.worker, "well", days=2)
     (task,) = tasks(world.worker, "care.danger")
     assert (task.due, task.kind.urgent) == (date(2026, 3, 3), True)
-    assert "gh-worker" in task.text
+    assert owner(task, world) == "gh-worker"
     assert not tasks(world.stranger, "care.danger")
     assert signed_in("yx-worker", "worker", world.yx).get(task.url).status_code == 404
     desk = signed_in("gh-colleague", "worker", world.gh)
     assert desk.post(task.url, {"do": "finish"}).status_code == 422
     desk.post(task.url, {"do": "take"})
-    assert "gh-colleague" in tasks(world.worker, "care.danger")[0].text
+    assert owner(tasks(world.worker, "care.danger")[0], world) == "gh-colleague"
     desk.post(task.url, {"do": "finish", "result": "went"})
     assert not tasks(world.worker, "care.danger")
     assert "社区已经去办了" in news(world.li)

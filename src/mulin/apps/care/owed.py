@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from uuid import UUID
 
-from django.db.models import Case, Exists, OuterRef, QuerySet, Subquery, TextField, Value, When
-from django.db.models.functions import Cast, Coalesce, Concat, Greatest
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models.functions import Cast, Coalesce, Greatest
 from django.urls import reverse
-from django.utils.translation import gettext
+from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair
+from mulin.apps.care.models import URGENT, Ask, Assessment, Emergency, FollowUp, Helper, Pair, Visit
 from mulin.apps.care.policies import CONFIRM, TRUST, VERB
 from mulin.apps.care.queries import near, pairs, stand_ins, week
 from mulin.core import gate
@@ -22,6 +23,7 @@ from mulin.core.records.days import local_day
 from mulin.core.records.owed import Kind
 
 HELPER, NOTICE = "helper__person__name", timedelta(days=14)
+HOME, OF_PAIR = "person__place_path", "pair__person__place_path"
 
 
 def _after(days: int) -> Callable[[date], date]:
@@ -36,12 +38,25 @@ def _list(name: str) -> Callable[[str], str]:
     return lambda _key: reverse(f"care:{name}")
 
 
-def _follow_ups(viewer: Viewer) -> QuerySet[FollowUp]:
+def _follow_ups(name: str, title: str | Promise, which: Q, *, urgent: bool = False) -> Kind:
     """Colleagues see them too, under the owner's name, so that none waits for somebody who is ill."""
-    what = Case(*(When(kind=code, then=Value(f"{label} · ")) for code, label in FollowUp.Kind.choices))
-    who = Coalesce("owner__display_name", Value(gettext("还没有人接手")))
-    line = Concat(what, Value(gettext("经办：")), who)
-    return gate.visible(FollowUp.objects.filter(done_at=None), viewer, "list").annotate(line=line)
+    waits = which & Q(done_at=None)
+    return Kind(
+        name,
+        title,
+        VERB,
+        lambda viewer, _now: gate.visible(FollowUp.objects.filter(waits), viewer, "list"),
+        day="raised_at",
+        text="kind",
+        key="uuid",
+        url=_page("follow_up"),
+        refine=lambda task, _today: replace(task, text=str(FollowUp.Kind(task.text).label)),
+        by="owner__uuid",
+        whose="named",
+        urgent=urgent,
+        place=OF_PAIR,
+        sign=owed.Sign(FollowUp, waits, OF_PAIR),
+    )
 
 
 def _alone_since() -> Greatest:
@@ -53,53 +68,23 @@ def _alone_since() -> Greatest:
 
 
 def _lapsing(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
-    rows = Assessment.objects.filter(viewer.scope(VERB, "person__place_path"), ended_at=None, person__left_on=None)
+    rows = Assessment.objects.filter(viewer.scope(VERB, HOME), ended_at=None, person__left_on=None)
     return rows.filter(expires_on__lte=local_day(now) + NOTICE)
 
 
 def _untrained(viewer: Viewer, now: datetime) -> QuerySet[Helper]:
     helping = Exists(Pair.objects.filter(helper=OuterRef("pk"), state=Pair.State.ACTIVE))
-    rows = Helper.objects.filter(viewer.scope(VERB, "person__place_path"), helping)
+    rows = Helper.objects.filter(viewer.scope(VERB, HOME), helping)
     return rows.filter(trained_until__lte=local_day(now) + NOTICE)
 
 
 def register() -> None:
     """Name the kinds."""
     owed.register(
-        Kind(
-            "care.danger",
-            _("马上去问：帮扶的人家可能出事了"),
-            VERB,
-            lambda viewer, _now: _follow_ups(viewer).filter(kind__in=URGENT),
-            day="raised_at",
-            text="line",
-            key="uuid",
-            url=_page("follow_up"),
-            whose="named",
-            urgent=True,
-        ),
-        Kind(
-            "care.follow_up",
-            _("跟进结对和走访里的事"),
-            VERB,
-            lambda viewer, _now: _follow_ups(viewer).exclude(kind__in=[*URGENT, FollowUp.Kind.FOUND]),
-            day="raised_at",
-            text="line",
-            key="uuid",
-            url=_page("follow_up"),
-            whose="named",
-        ),
-        Kind(
-            "care.found",  # apart from the others, so that a pile of these does not hide a death
-            _("问清走访时说的事"),
-            VERB,
-            lambda viewer, _now: _follow_ups(viewer).filter(kind=FollowUp.Kind.FOUND),
-            day="raised_at",
-            text="line",
-            key="uuid",
-            url=_page("follow_up"),
-            whose="named",
-        ),
+        _follow_ups("care.danger", _("马上去问：帮扶的人家可能出事了"), Q(kind__in=URGENT), urgent=True),
+        _follow_ups("care.follow_up", _("跟进结对和走访里的事"), ~Q(kind__in=[*URGENT, FollowUp.Kind.FOUND])),
+        # Apart from the others, so that a pile of these does not hide a death.
+        _follow_ups("care.found", _("问清走访时说的事"), Q(kind=FollowUp.Kind.FOUND)),
         Kind(
             "care.alone",
             _("给还没有人的一户找帮扶人"),
@@ -111,6 +96,7 @@ def register() -> None:
             key="uuid",
             url=lambda _key: f"{reverse('care:desk')}?show={pairs.ALONE}",
             by="assessed_by",
+            place=HOME,
         ),
         Kind(
             "care.answers",
@@ -123,6 +109,8 @@ def register() -> None:
             key="uuid",
             url=_page("pair"),
             by="run__made_by",
+            place=HOME,
+            sign=owed.Sign(Pair, Q(state=Pair.State.PROPOSED), HOME),
         ),
         Kind(
             "care.stand_in",
@@ -134,6 +122,8 @@ def register() -> None:
             key="uuid",
             url=_page("stand_in"),
             by="run__made_by",
+            place=HOME,
+            sign=owed.Sign(Pair, Q(state=Pair.State.ACTIVE, helper__away_until__isnull=False), HOME),
         ),
         Kind(
             "care.visit",
@@ -146,6 +136,7 @@ def register() -> None:
             url=_page("pair"),
             by="run__made_by",
             covers=("care.Pair.next_due",),
+            place=HOME,
         ),
         Kind(
             "care.slip",
@@ -158,6 +149,7 @@ def register() -> None:
             key="uuid",
             url=_list("slips"),
             by="planned_by",
+            place=OF_PAIR,
         ),
         Kind(
             "care.confirm",
@@ -170,6 +162,8 @@ def register() -> None:
             key="uuid",
             url=_list("confirming"),
             by="planned_by",
+            place=OF_PAIR,
+            sign=owed.Sign(Visit, Q(state=Visit.State.ENDED), OF_PAIR),
         ),
         Kind(
             "care.assess",
@@ -182,6 +176,7 @@ def register() -> None:
             url=_page("person"),
             by="assessed_by",
             covers=("care.Assessment.expires_on",),
+            place=HOME,
         ),
         Kind(
             "care.training",
@@ -194,6 +189,7 @@ def register() -> None:
             url=_page("person"),
             by="added_by",
             covers=("care.Helper.trained_until",),
+            place=HOME,
         ),
         Kind(
             "care.ask",
@@ -205,6 +201,8 @@ def register() -> None:
             text="contact__name",
             key="uuid",
             url=_list("asks"),
+            place=HOME,
+            sign=owed.Sign(Ask, Q(answered_at=None), ""),
         ),
         Kind(
             "care.emergency",
@@ -217,5 +215,7 @@ def register() -> None:
             url=_page("opened"),
             by="opened_by",
             covers=("care.Emergency.until",),
+            place=HOME,
+            sign=owed.Sign(Emergency, Q(seen_at=None), HOME),
         ),
     )

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Any
 
-from django.db.models import BigIntegerField, Exists, OuterRef, QuerySet, Subquery, TextField, Value
+from django.db.models import BigIntegerField, Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value
 from django.db.models.functions import Cast, Coalesce, Concat
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
@@ -21,6 +21,7 @@ from mulin.core.records.days import local_day
 from mulin.core.records.models import Money
 
 WEEK = timedelta(days=7)
+BOOKS, CONTRACTS = owed.Sign(Books, Q()), owed.Sign(Contract, Q())
 
 
 def _contracts(viewer: Viewer) -> QuerySet[Contract]:
@@ -81,6 +82,7 @@ def register() -> None:
             day="next_due",
             text="what",
             covers=("collective.Contract.next_due",),
+            sign=CONTRACTS,
         ),
         _kind(
             "ending",
@@ -89,6 +91,7 @@ def register() -> None:
             rows=lambda viewer, now: queries.ending(_contracts(viewer), local_day(now)),
             day="ends_on",
             text="what",
+            sign=CONTRACTS,
         ),
         _kind(
             "signing",
@@ -97,6 +100,7 @@ def register() -> None:
             rows=lambda viewer, _now: _contracts(viewer).filter(state="draft", in_force_on__isnull=False),
             day="starts_on",
             text="what",
+            sign=owed.Sign(Contract, Q(state="draft")),
         ),
         _kind(
             "paying",
@@ -105,6 +109,8 @@ def register() -> None:
             rows=lambda viewer, _now: Payout.objects.filter(viewer.scope(VERB, "books__place_path"), state="decided"),
             day="pay_on",
             text="title",
+            place="books__place_path",
+            sign=owed.Sign(Payout, Q(state="decided"), "books__place_path"),
         ),
         _kind(
             "account",
@@ -115,8 +121,20 @@ def register() -> None:
             due=lambda last: last + timedelta(days=law.POSTING_DAYS),
             text="group__name",
             covers=("collective.Books.next_on",),
+            sign=BOOKS,
         ),
-        _kind("large", _("公布大额收支"), "desk", rows=_large, day="day", text="what", key="task", refine=_within_days),
+        _kind(
+            "large",
+            _("公布大额收支"),
+            "desk",
+            rows=_large,
+            day="day",
+            text="what",
+            key="task",
+            refine=_within_days,
+            place="thread__place_path",
+            sign=BOOKS,
+        ),
         _kind(
             "missing",
             _("有资产不在新表上，说明去向"),
@@ -125,5 +143,6 @@ def register() -> None:
             day="since",
             due=lambda since: since + WEEK,
             text="group__name",
+            sign=owed.Sign(Asset, Q(missing_on__isnull=False)),
         ),
     )

@@ -146,7 +146,14 @@ def register() -> None:
             day="applied_at",
             due=lambda day: day + ANSWER,
         ),
-        task(name="culture.account", title=gettext_lazy("公示社团去年的账"), verb=RUN, rows=_unposted, day="last_day"),
+        task(
+            name="culture.account",
+            title=gettext_lazy("公示社团去年的账"),
+            verb=RUN,
+            rows=_unposted,
+            day="last_day",
+            place="group__place_path",
+        ),
     )
     personal_data.register(
         "associations",

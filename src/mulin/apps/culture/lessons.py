@@ -98,8 +98,22 @@ def register() -> None:
         due=lambda day: day + TIME,
     )
     owed.register(
-        task(name="culture.review", title=_("看别人写的一课"), verb=PUBLISH, rows=_handed_in),
-        task(name="culture.mend", title=_("改空中课堂的一课"), verb=WRITE, rows=_to_mend),
+        task(
+            name="culture.review",
+            title=_("看别人写的一课"),
+            verb=PUBLISH,
+            rows=_handed_in,
+            place="place__path",
+            sign=owed.Sign(Lesson, Q(state=Lesson.State.REVIEW), ""),
+        ),
+        task(
+            name="culture.mend",
+            title=_("改空中课堂的一课"),
+            verb=WRITE,
+            rows=_to_mend,
+            place="place__path",
+            sign=owed.Sign(Lesson, Q(state=Lesson.State.DRAFT), ""),
+        ),
     )
     personal_data.register(
         "lessons",

@@ -43,7 +43,7 @@ def _occasion(key: str) -> str:
 
 def register() -> None:
     """Name the kinds."""
-    of_one = {"verb": VERB, "text": "activity__title", "key": ONE, "url": _occasion}
+    of_one = {"verb": VERB, "text": "activity__title", "key": ONE, "url": _occasion, "place": "activity__place_path"}
     owed.register(
         owed.Kind(
             name="culture.roll",
@@ -81,5 +81,6 @@ def register() -> None:
             text="title",
             key="thread__number",
             url=lambda number: reverse("culture:keep", args=[number]),
+            sign=owed.Sign(Activity, Q(stage=Activity.Stage.DRAWN, posted_on=None)),
         ),
     )

@@ -35,11 +35,15 @@ from mulin.core.records.owed import Kind
 KEEP, RECORD = "meeting.call", "voice.record"
 DAY, WEEK = timedelta(days=1), timedelta(days=7)
 State, Stands = Meeting.State, Resolution.State
-Rows = Callable[[Viewer, datetime], QuerySet[Any]]
 
 
-def _kept(model: type[Any], *conditions: Q | Exists) -> Rows:
-    return lambda viewer, _now: gate.visible(model.objects.filter(viewer.scope(KEEP), *conditions), viewer, "list")
+def _kept(model: type[Any], *conditions: Q | Exists) -> dict[str, Any]:
+    """The rows that meet the conditions where the viewer keeps meetings, and their sign."""
+
+    def rows(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
+        return gate.visible(model.objects.filter(viewer.scope(KEEP), *conditions), viewer, "list")
+
+    return {"rows": rows, "sign": owed.Sign(model, Q(*conditions))}
 
 
 def _page(name: str) -> Callable[[str], str]:
@@ -62,12 +66,16 @@ def _duties(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
 
 
 def _accepted(viewer: Viewer, now: datetime) -> QuerySet[Invitation]:
+    if not viewer.groups:
+        return Invitation.objects.none()
     rows = Invitation.objects.filter(unit__uuid__in=viewer.groups, meeting__state=State.NOTICED)
     return gate.visible(rows.filter(answer__in=["comes", "sends"], meeting__starts_at__gt=now), viewer, "answer")
 
 
 def _announced(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
     """A unit reads what is coming while it can still object."""
+    if not viewer.groups:
+        return Duty.objects.none()
     rows = Duty.objects.filter(owner__uuid__in=viewer.groups, resolution__state=Stands.POSTED)
     return gate.visible(rows, viewer, "list")
 
@@ -88,7 +96,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.call",
             _("给这个会定时间地点"),
-            rows=_kept(Meeting, Q(state__in=[State.WANTED, State.INQUORATE])),
+            **_kept(Meeting, Q(state__in=[State.WANTED, State.INQUORATE])),
             day=Coalesce("starts_at", "thread__opened_at"),
             due=_in_a_week,
             url=keep,
@@ -97,7 +105,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.prepare",
             _("开会以前贴通知、发材料"),
-            rows=_kept(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
+            **_kept(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
             day="prepare_by",
             url=keep,
             covers=("meetings.Meeting.prepare_by",),
@@ -106,7 +114,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.hold",
             _("开会，记下结果；没开成的改期或取消"),
-            rows=_kept(Meeting, Q(state__in=[State.NOTICED, State.OPEN])),
+            **_kept(Meeting, Q(state__in=[State.NOTICED, State.OPEN])),
             day="starts_at",
             url=keep,
             timed=True,
@@ -116,7 +124,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.minutes",
             _("公布纪要"),
-            rows=_kept(Meeting, Q(state=State.HELD), ~Q(procedure="")),
+            **_kept(Meeting, Q(state=State.HELD), ~Q(procedure="")),
             day=minutes_by,
             url=after,
             **each,
@@ -124,7 +132,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.confirm",
             _("请到会的人在纪要上签字"),
-            rows=_kept(Meeting, Q(state=State.MINUTES)),
+            **_kept(Meeting, Q(state=State.MINUTES)),
             day="thread__changed_at",
             due=_in_a_week,
             url=after,
@@ -133,7 +141,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.opinions",
             _("答复会上提的意见"),
-            rows=_kept(Meeting, opinions),
+            **_kept(Meeting, opinions),
             day="starts_at",
             due=_in_a_week,
             url=_page("deliberation:opinions"),
@@ -142,7 +150,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.resolve",
             _("把通过的动议立成决议"),
-            rows=_kept(Meeting, Q(state__in=OVER), motions),
+            **_kept(Meeting, Q(state__in=OVER), motions),
             day="starts_at",
             due=_in_a_week,
             url=after,
@@ -157,6 +165,7 @@ def _of_meetings() -> list[Kind]:
             text=Concat(Coalesce("unit__name", "office__holder_name"), Value(" · "), "meeting__title"),
             key="uuid",
             url=lambda key: reverse("deliberation:invitation", args=[UUID(key)]),
+            place="meeting__place_path",
         ),
         Kind(
             "meetings.attend",
@@ -168,6 +177,7 @@ def _of_meetings() -> list[Kind]:
             text="meeting__title",
             key="uuid",
             url=lambda key: reverse("deliberation:invitation", args=[UUID(key)]),
+            place="meeting__place_path",
         ),
     ]
 
@@ -180,7 +190,7 @@ def _of_resolutions() -> list[Kind]:
         Kind(
             "resolutions.post",
             _("写明谁来办，把决议贴出来"),
-            rows=_kept(Resolution, Q(state=Stands.PASSED)),
+            **_kept(Resolution, Q(state=Stands.PASSED)),
             day="passed_at",
             due=_in_a_week,
             **each,
@@ -194,11 +204,12 @@ def _of_resolutions() -> list[Kind]:
             text="thread__title",
             key="thread__number",
             url=_page("deliberation:object"),
+            sign=owed.Sign(Resolution, Q(state=Stands.POSTED)),
         ),
         Kind(
             "resolutions.objections",
             _("答复异议"),
-            rows=_kept(Resolution, Q(state=Stands.POSTED), Exists(waiting)),
+            **_kept(Resolution, Q(state=Stands.POSTED), Exists(waiting)),
             day=ExpressionWrapper(Subquery(waiting.order_by("due_on").values("due_on")[:1]), DateField()),
             covers=("deliberation.ResolutionObjection.due_on",),
             **each,
@@ -206,7 +217,7 @@ def _of_resolutions() -> list[Kind]:
         Kind(
             "resolutions.force",
             _("公示期满，让决议生效"),
-            rows=_kept(Resolution, Q(state=Stands.POSTED)),
+            **_kept(Resolution, Q(state=Stands.POSTED)),
             day="posted_until",
             covers=("deliberation.Resolution.posted_until",),
             **each,
@@ -220,6 +231,7 @@ def _of_resolutions() -> list[Kind]:
             text="what",
             key="resolution__thread__number",
             url=_page("deliberation:resolution"),
+            place="resolution__place_path",
         ),
         Kind(
             "resolutions.duty",
@@ -231,6 +243,7 @@ def _of_resolutions() -> list[Kind]:
             key="uuid",
             url=lambda key: reverse("deliberation:duty", args=[UUID(key)]),
             covers=("deliberation.Duty.due_on",),
+            place="resolution__place_path",
         ),
     ]
 

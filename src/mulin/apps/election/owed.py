@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -34,5 +34,7 @@ def register() -> None:
             key="thread__number",
             url=lambda number: reverse("election:keep", args=[number]),
             covers=("election.Election.due_on",),
+            place="place__path",
+            sign=owed.Sign(Election, Q(due_on__isnull=False), "place__path"),
         )
     )

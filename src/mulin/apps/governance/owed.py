@@ -35,7 +35,10 @@ def _demanded(viewer: Viewer, _now: datetime) -> QuerySet[Demand]:
 
 def _regular(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
     """Her own communities, keyed `months,own months:code`. The street office has one overview instead."""
-    own = communities().filter(path__in=[grant.path for grant in viewer.grants if grant.verb == VERB])
+    paths = [grant.path for grant in viewer.grants if grant.verb == VERB and grant.path.count("/") > 1]
+    if not paths:
+        return Place.objects.none()
+    own = communities().filter(path__in=paths)
     code = Case(*(When(kind=kind, then=Value(code)) for kind, code in rules.PROCEDURES[body].items()))
     begun = Q(code=OuterRef("procedure"), starts_on__lte=local_day(now))
     street = _months(ProcedureVersion.objects.filter(begun), "facts")
@@ -72,6 +75,8 @@ def register() -> None:
             key="thread__number",
             url=lambda number: reverse("governance:demand", args=[number]),
             covers=("governance.Demand.due_on",),
+            place="place__path",
+            sign=owed.Sign(Demand, Q(state=Demand.State.REACHED), "place__path"),
         )
     )
     for body, title in TITLES.items():
@@ -86,5 +91,6 @@ def register() -> None:
                 key="task",
                 url=lambda code: reverse("governance:community", args=[code]),
                 refine=_in_this_period,
+                place="path",
             )
         )

@@ -36,7 +36,11 @@ def _page(name: str, query: str = "") -> Callable[[str], str]:
 
 def register() -> None:
     """Name the kinds."""
-    station: dict[str, Any] = {"text": "station__facility__name", "key": "station__uuid"}
+    station: dict[str, Any] = {
+        "text": "station__facility__name",
+        "key": "station__uuid",
+        "place": "station__place_path",
+    }
     owed.register(
         owed.Kind(
             "sharing.asked",
@@ -46,6 +50,7 @@ def register() -> None:
             day=Min("asked_at"),
             due=lambda day: day + timedelta(days=1),
             url=_page("loans", "?pile=asked"),
+            sign=owed.Sign(Loan, ASKED, "station__place_path"),
             **station,
         ),
         owed.Kind(
@@ -69,5 +74,7 @@ def register() -> None:
             text="target__facility__name",
             key="target__uuid",
             url=_page("boxes"),
+            place="target__place_path",
+            sign=owed.Sign(Box, Q(sent_at__isnull=False), "target__place_path"),
         ),
     )

@@ -4,21 +4,23 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from django.db.models import QuerySet, Value
+from django.db.models import Q, QuerySet, Value
 from django.db.models.functions import Concat
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.models import Commitment, Matter
+from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
 from mulin.core.records.days import local_day
 
+OF_MATTER = "matter__place_path"
+
 
 def _open_promises(viewer: Viewer) -> QuerySet[Commitment]:
-    here = viewer.scope("matter.open", "matter__place_path")
+    here = viewer.scope("matter.open", OF_MATTER)
     return Commitment.objects.filter(here, matter__phase__in=[*LIVE], delivered_at=None, dropped_at=None)
 
 
@@ -52,6 +54,7 @@ def register() -> None:
             key="matter__thread__number",
             url=_matter,
             covers=("voice.Commitment.due_on",),
+            place=OF_MATTER,
         ),
         owed.Kind(
             name="voice.later_day",
@@ -62,6 +65,8 @@ def register() -> None:
             text=promise,
             key="matter__thread__number",
             url=_matter,
+            place=OF_MATTER,
+            sign=owed.Sign(Commitment, Q(wanted_on__isnull=False, delivered_at=None, dropped_at=None), OF_MATTER),
         ),
         owed.Kind(
             name="voice.judgement",
@@ -84,5 +89,7 @@ def register() -> None:
             text=Concat("unit__name", Value(" · "), "matter__title"),
             key="pk",
             url=lambda key: reverse("voice:call_done", args=[key]),
+            place=OF_MATTER,
+            sign=owed.Sign(CallRequest, Q(done_at=None), OF_MATTER),
         ),
     )

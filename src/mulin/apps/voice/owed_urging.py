@@ -22,10 +22,13 @@ from mulin.core.records.models import Entry
 
 PLACE = "thread__matter__place_path"
 RUNNING = Q(thread__matter__phase__in=[*LIVE])
+URGED, WATCHED = (owed.Sign(Entry, RUNNING & Q(verb=verb), PLACE) for verb in ("urged", "watched"))
 
 
 def _of_her_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Staff who belong to the holder have it among the tasks of their place."""
+    if not viewer.groups:
+        return Entry.objects.none()
     rows = urging.unanswered().filter(RUNNING, thread__matter__holder__uuid__in=viewer.groups)
     return rows.exclude(viewer.scope("matter.open", PLACE))
 
@@ -56,6 +59,8 @@ def _kind(name: str, title: str | Promise, verb: str, rows: Callable[[Viewer, da
         text=Concat("thread__title", Value(" · "), urging.fact("text"), output_field=TextField()),
         key="thread__number",
         url=lambda number: reverse(page, args=[number]),
+        place=PLACE,
+        sign=(WATCHED if name == "watched" else URGED) if verb else None,
     )
 
 

@@ -79,5 +79,6 @@ def register() -> None:
             key="voice__thread__number",
             url=lambda key: reverse("voice:petition_desk", args=[key]),
             covers=("voice.Petition.due_on",),
+            place="voice__place_path",
         )
     )

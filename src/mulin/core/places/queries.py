@@ -197,7 +197,7 @@ def _called(within: str, text: str) -> Place | None:
     """The place of that name, which need not have a number (`桂花楼201`); what it lies in may stand before."""
     key = name_key(plain(text), address.LONGEST)
     wanted = Q(name_key__in=[key[start:] for start in range(len(key))]) | ~Q(name_en="")
-    rows = Place.objects.filter(wanted, path__startswith=within).exclude(path=within)
+    rows = Place.objects.filter(wanted, path__below=within).exclude(path=within)
     found: dict[int, list[Place]] = {}
     for row in rows.select_related("parent__parent__parent"):
         for name in {row.name_key, name_key(row.name_en)} - {""}:

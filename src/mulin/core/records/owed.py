@@ -1,7 +1,8 @@
 """What somebody has to do by a day, from every app: the list on the desk's page Today.
 
 An app registers each kind in `AppConfig.ready`. Nothing is stored here: a task is a row of the app that still waits,
-so it ends with the action that settles it. All kinds are read in one query.
+so it ends with the action that settles it. All kinds are read in one query. Building that query costs more than running
+it, and most kinds have nothing on most days, so a cheap one before it asks which kinds have a `Sign`.
 """
 
 from __future__ import annotations
@@ -9,9 +10,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
+from functools import cache
 from typing import Any, Literal
 
-from django.db.models import Expression, F, QuerySet, Value
+from django.db.models import Expression, F, Q, QuerySet, Value
+from django.db.models.query import EmptyQuerySet
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
@@ -19,6 +22,18 @@ from mulin.core.records.days import local_day
 from mulin.core.records.lines import Line, cells, day_of, moment_of
 
 Column = str | Expression
+
+
+@dataclass(frozen=True, eq=False)
+class Sign:
+    """Rows without which a kind has no task, whoever looks and whenever.
+
+    With `place`, the column of a place path, only rows where the viewer holds the kind's verb count.
+    """
+
+    model: type[Any]
+    where: Q
+    place: str = "place_path"
 
 
 @dataclass(frozen=True)
@@ -49,7 +64,11 @@ class Kind:
     by
         The column with the reference of whoever arranged it, for tasks whose key is no register number.
     whose
-        Who does it: any colleague who takes it, the viewer alone, or the one whom `text` names.
+        Who does it: any colleague who takes it, the viewer alone, or the one whom the app names in `by`.
+    place
+        The column with the path of its place, whose head answers for it. If not given, the row's `place_path`.
+    sign
+        Where it is missing, `rows` is not even built.
     """
 
     name: str
@@ -67,6 +86,8 @@ class Kind:
     timed: bool = False
     by: str = ""
     whose: Literal["anyone", "viewer", "named"] = "anyone"
+    place: str = ""
+    sign: Sign | None = None
 
 
 @dataclass(frozen=True)
@@ -79,6 +100,7 @@ class Task:
     due: date
     at: datetime | None = None
     by: str = ""
+    place: str = ""
 
     @property
     def url(self) -> str:
@@ -106,15 +128,19 @@ def last_moment(column: str) -> Expression:
 
 def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     """All that waits for the viewer, or `only` one kind: urgent tasks, today's appointments, then by the last day."""
-    asked = (kind for kind in _KINDS.values() if only in {"", kind.name})
-    parts = [_part(kind, viewer, now) for kind in asked if not kind.verb or viewer.can_somewhere(kind.verb)]
+    verbs = {"", *(grant.verb for grant in viewer.grants)}
+    asked = [kind for kind in _KINDS.values() if only in {"", kind.name} and kind.verb in verbs]
+    found = ((kind, kind.rows(viewer, now)) for kind in (asked if only else _signed(asked, viewer)))
+    parts = [_part(kind, rows) for kind, rows in found if not isinstance(rows, EmptyQuerySet)]
     if not parts:
         return []
     tasks, today = [], local_day(now)
+    last_day = cache(lambda due, day: due(day) if due else day)  # counting working days is dear, and days repeat
     for (line,) in parts[0].union(*parts[1:], all=True):
-        name, key, written, by, text = cells(line, 5)
+        name, key, written, by, place, text = cells(line, 6)
         kind, day = _KINDS[name], day_of(written) if written else today
-        task = Task(kind, text, key, kind.due(day) if kind.due else day, moment_of(written) if kind.timed else None, by)
+        at = moment_of(written) if kind.timed else None
+        task = Task(kind, text, key, last_day(kind.due, day), at, by, place)
         if shown := kind.refine(task, today) if kind.refine else task:
             tasks.append(shown)
 
@@ -125,6 +151,33 @@ def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     return sorted(tasks, key=turn)
 
 
-def _part(kind: Kind, viewer: Viewer, now: datetime) -> QuerySet[Any, tuple[str]]:
-    line = Line(Value(kind.name), kind.key, kind.day, kind.by or Value(""), kind.text)
-    return kind.rows(viewer, now).order_by().values_list(line)
+def _part(kind: Kind, rows: QuerySet[Any]) -> QuerySet[Any, tuple[str]]:
+    own = any(field.name == "place_path" for field in rows.model._meta.fields)  # noqa: SLF001 - Django's documented options
+    place = kind.place or ("place_path" if own else Value(""))
+    return rows.order_by().values_list(
+        Line(Value(kind.name), kind.key, kind.day, kind.by or Value(""), place, kind.text)
+    )
+
+
+def _signed(asked: list[Kind], viewer: Viewer) -> list[Kind]:
+    """The kinds that may have a task for the viewer."""
+    signs = tuple(dict.fromkeys(kind.sign for kind in asked if kind.sign))
+    places: dict[Sign, list[str]] = {sign: [] for sign in signs}
+    for turn, path in _places_of(signs).all() if signs else ():
+        places[signs[turn]].append(path)
+
+    def signed(sign: Sign, verb: str) -> bool:
+        hers = tuple(grant.path for grant in viewer.grants if grant.verb == verb) if sign.place else ""
+        return any(path.startswith(hers) for path in places[sign])
+
+    return [kind for kind in asked if not kind.sign or signed(kind.sign, kind.verb)]
+
+
+@cache
+def _places_of(signs: tuple[Sign, ...]) -> QuerySet[Any, tuple[int, str]]:
+    """Where each sign stands. The queryset is the same for all of one role; only its copies are ever run."""
+    parts: list[QuerySet[Any, tuple[int, str]]] = [
+        sign.model.objects.filter(sign.where).order_by().values_list(Value(turn), sign.place or Value(""))
+        for turn, sign in enumerate(signs)
+    ]
+    return parts[0].union(*parts[1:])
