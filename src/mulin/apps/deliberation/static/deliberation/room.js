@@ -144,12 +144,17 @@
   function swap(fresh) {
     const work = byId("work"), next = fresh.dataset.item;
     const ticks = work ? all(fresh, "#ticking [data-live]") : []; // they are the next item's, though the lines stay
+    const struck = all(room, ".room__item").filter((one) => !fresh.querySelector(`#${one.id}`));
     for (const item of all(fresh, ".room__item")) {
       const old = byId(item.id), now = item.dataset.order === next;
-      if (old && now && old.contains(work)) continue; // somebody may be typing there
+      if (old && now && old.contains(work)) { // somebody may be typing there; its number and words may have changed
+        old.querySelector("summary h2").replaceWith(document.adoptNode(item.querySelector("summary h2")));
+        continue;
+      }
       if (work && now) item.querySelector("#work").replaceWith(work);
       if (old) put(old, item); else byId("end").before(document.adoptNode(item));
     }
+    struck.forEach((one) => one.remove()); // only now: the lines may have stood in it
     if (next && say.item !== next) byId(`item-${next}`).open = true;
     Object.assign(say, { version: fresh.dataset.version, phase: fresh.dataset.phase, item: next });
     for (const part of new Set([...ticks, ...all(fresh, "[data-live]")])) {
