@@ -14,6 +14,7 @@ from mulin.apps.collective.actions import books, contracts, deciding, statements
 from mulin.apps.collective.models import Asset, Contract, Statement
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
+from mulin.core.groups.actions import end_group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.meetings.rules import Count
@@ -228,3 +229,28 @@ def test_verify_finds_what_was_changed_behind_the_register(village):
     Contract.objects.update(yearly=1)
     Asset.objects.filter(code="Z10").delete()
     assert {one.where for one in checks.findings()} == {row.thread.number, village.books.thread.number}
+
+
+def test_a_keeper_does_not_sign_end_or_drop_her_own_lease(village):
+    hers = {"by": replace(viewer("secretary", village.place), name="荷香商店"), "now": timezone.now()}
+    old, draft = village.earlier("Z02"), village.write("Z03")
+    with pytest.raises(Refusal, match="别人来记"):
+        sign(draft, **hers)
+    with pytest.raises(Refusal, match="别人来记"):
+        contracts.end(contract=old, on=day(), why="不租了", **hers)
+    with pytest.raises(Refusal, match="别人来记"):
+        contracts.drop(contract=old, why="录错了", **hers)
+
+
+def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quarter(village):
+    for code, ago, why in (("Z02", 143, "刚录错的"), ("Z03", 101, "很久以前的"), ("Z04", 100, "说是录错了")):
+        contracts.drop(contract=village.earlier(code), why=why, **acting(ago))
+    shown = page(village.books, at="collective")
+    assert [why in shown for why in ("刚录错的", "很久以前的", "作废了 · 说是录错了")] == [False, False, True]
+
+
+def test_no_meeting_is_called_for_a_dissolved_collective(village):
+    village.earlier("Z02", ends_on=day(-30))
+    end_group(group=village.books.group, **acting())
+    deciding.propose_ending(now=timezone.now())
+    assert not AgendaItem.objects.exists()

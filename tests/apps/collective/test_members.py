@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from django.test import Client
 from django.utils import timezone
@@ -19,6 +21,7 @@ from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 from tests.apps.collective.village import Village, acting, day
 from tests.browsers import signed_in
+from tests.core.nouns import viewer
 
 verified = pytest.mark.usefixtures("_verified")
 # 80,000.03 yuan among 10, 7.5, 13 and 5 shares: 22,535.2197, 16,901.4148, 29,295.7856, 11,267.6099
@@ -139,3 +142,11 @@ def test_her_erasure_takes_the_account_and_leaves_the_roll(village):
     assert "6200000000001234" in [line.text for line in part.lines(she)]
     part.erase(she, acting()["by"], timezone.now())
     assert list(Stake.objects.filter(name="荷二").values_list("person", "account")) == [(None, "")]
+
+
+def test_who_is_struck_off_is_told_and_no_keeper_raises_her_own_stake(village):
+    members.strike(stake=village.stakes["荷二"], **acting())
+    assert "从成员名单上去掉了" in Notification.objects.get(person=village.people["荷二"]).text
+    hers = replace(viewer("secretary", village.place), name="荷大")
+    with pytest.raises(Refusal, match="别人来登记"):
+        members.change(stake=village.stakes["荷大"], shares=9000, why="改", **acting() | {"by": hers})

@@ -14,6 +14,7 @@ from hypothesis import strategies as st
 
 from mulin.apps.collective.rules import law, measures, rent, sharing
 from mulin.core.refusals import Refusal
+from mulin.project.imports import collective_words
 
 DAY = timedelta(days=1)
 
@@ -98,6 +99,9 @@ def test_a_sum_is_shared_to_the_fen_and_the_largest_remainders_get_the_rest(fen,
         (measures.fen, "0", 0),
         (measures.rise, "5% every 3 years", (500, 3)),
         (measures.stake, "7.5股", 750),
+        (collective_words.months, "一年一交", 12),
+        (collective_words.months, "每半年支付一次", 6),
+        (collective_words.months, "一次性缴纳", 0),
     ],
 )
 def test_what_is_clear_is_read(read, text, meant):

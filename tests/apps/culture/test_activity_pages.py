@@ -117,3 +117,18 @@ def test_a_course_leads_to_its_published_lessons(world):
     page = Client().get(f"/activities/{course.number}/").text
     assert f'href="/lessons/{shown}/"' in page
     assert "还没写完的" not in page
+
+
+def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(world):
+    course, desk = Class(world.gh, helpers=2), signed_in("gh-worker", "worker", world.gh)
+    page, keep = f"/activities/{course.number}/", f"/desk/activities/{course.number}/"
+    assert "还缺 2 位" in desk.get(page).text
+    assert desk.post(page, {"do": "help", "who": "王桂芳", "shift": Occasion.objects.get().uuid}).status_code == 302
+    assert "还缺 1 位" in desk.get(page).text
+    tea = {"do": "money", "planned": "yes", "kind": "food", "what": "茶叶", "fen": "30", "day": local_day(at(3))}
+    assert desk.post(keep, tea).status_code == 302
+    assert "预算 ¥30.00" in desk.get(page).text
+    assert (
+        desk.post(keep, {"do": "counter", "line": course.row.thread.money.get().uuid, "why": "不买"}).status_code == 302
+    )
+    assert "预算 ¥30.00" not in desk.get(page).text

@@ -182,3 +182,14 @@ def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):
         planning.describe(words=Words("手机课", hoped=2), leader=None, **course.how(4, by=SYSTEM))
     Presence.objects.filter(person=world.li).delete()
     assert [one.what for one in checks.findings()] == ["第 1 场的点名册和台账里的人数不一致"]
+
+
+def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reach_the_leader(world):
+    ground = room("小游园", None)
+    festival = Class(world.gh, kind="festival", room=ground, leader=world.li)
+    stall = Class(world.gh, kind="stall", room=ground, parent=festival.row)
+    Class(world.gh, day=1, room=ground)
+    with pytest.raises(Refusal, match="已经有安排"):
+        dates.move(order=1, to=When(at(4, 9), at(4, 10), ground), why="晚一天", **stall.how())
+    dates.cancel(order=1, why="摊主病了", **stall.how())
+    assert "摊主病了" in Notification.objects.get(person=world.li).text

@@ -164,3 +164,12 @@ def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(wo
     assert course.standing("offered") == waiting[:2]
     assert not SignUp.objects.filter(person__in=[first, third]).exists()
     assert not found()
+
+
+def test_a_teacher_keeps_no_place_for_herself_and_takes_nobody_off_unheard(world):
+    course = Class(world.gh, seats=4, kept=2, leader=world.li)
+    teacher, (code,) = course.how(by=card(world.li)), course.sign(world.wang)
+    with pytest.raises(Refusal, match="不能给自己"):
+        signing.sign_up(party=[world.li], kept=True, **teacher)
+    signing.give_back(code=code, **teacher)
+    assert f"报名号{code}退掉了" in Notification.objects.get(person=world.wang).text

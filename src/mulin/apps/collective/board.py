@@ -11,8 +11,9 @@ from django.db.models import Case, Exists, OuterRef, Q, Sum, Value, When
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.models import KINDS, OPENING, Asset, Books, Contract, Payout
-from mulin.apps.collective.rules import rent
+from mulin.apps.collective.rules import law, rent
 from mulin.core.places.queries import community_path
+from mulin.core.records.days import local_day
 
 Plain = dict[str, Any]
 FEW = 2  # with fewer neighbours in its own community a lease is compared across the sub-district
@@ -65,7 +66,7 @@ def plain(row: Contract, paid: Mapping[date, int], known: Mapping[str, list[Pric
     """A contract as the board shows it, given what was paid and the prices near by."""
     others, terms = [one[2] for one in neighbours(row, known)], row.terms
     return {
-        **{name: getattr(row, name) for name in (*SAID, "months", "rise", "rise_years")},
+        **{name: getattr(row, name) for name in (*SAID, "months", "rise", "rise_years", "why")},
         "number": row.thread.number,
         "starts_on": row.starts_on.isoformat(),
         "ends_on": row.ends_on.isoformat(),
@@ -87,10 +88,19 @@ def lease(row: Contract, today: date) -> Plain:
     return plain(row, queries.paid(row), prices([row], today), today)
 
 
+def _stays(row: Contract, today: date) -> bool:
+    """Dropping takes arrears off the board, so it stands there for at least one quarter's statement."""
+    if row.state != Contract.State.DROPPED:
+        return True
+    listed, dropped = local_day(row.thread.opened_at), local_day(row.thread.changed_at)
+    known = row.ground == Contract.Ground.BEFORE and (dropped - listed).days > law.MISTAKE_DAYS
+    return known and (today - dropped).days <= law.DROPPED_DAYS
+
+
 def leases(books: Books, today: date) -> list[Plain]:
-    """Drafts, running contracts, and ended ones on which rent is still owed."""
-    shown = Q(ends_on__gte=today) | Q(next_due__isnull=False)
-    rows = list(books.contracts.filter(shown).exclude(state="dropped").select_related("thread").order_by("pk"))
+    """Drafts, running contracts, ended ones on which rent is still owed, and earlier ones that were lately dropped."""
+    shown = Q(ends_on__gte=today) | Q(next_due__isnull=False) | Q(state=Contract.State.DROPPED)
+    rows = [row for row in books.contracts.filter(shown).select_related("thread").order_by("pk") if _stays(row, today)]
     paid, known = queries.paid_by_thread(books), prices(rows, today)
     return [plain(row, paid[row.thread_id], known, today) for row in rows]
 

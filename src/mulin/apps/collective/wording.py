@@ -119,9 +119,14 @@ def _ground(one: Plain) -> str:
     return _("会议 %(meeting)s，决议 %(resolution)s") % one if one["resolution"] else _("还没有生效的决议")
 
 
+def _state(one: Plain) -> str:
+    """Statements that were frozen earlier have no reason."""
+    return " · ".join(filter(None, (str(Contract.State(one["state"]).label), one.get("why"))))
+
+
 def _warnings(one: Plain) -> Iterator[str]:
     if one["state"] != Contract.State.SIGNED:
-        yield str(Contract.State(one["state"]).label)
+        yield _state(one)
     if one["revoked"]:
         yield _("它的决议已经撤销了。")
     if one["owed"]:
@@ -143,7 +148,7 @@ def lease(one: Plain) -> Lease:
     tenant = _("%(tenant)s（%(found)s）") % {**one, "found": FOUND[one["found"]]} if one["found"] else one["tenant"]
     term = span(one["starts_on"], one["ends_on"])
     if one["ground"] == Ground.HOUSEHOLDS:
-        dropped = [str(Contract.State.DROPPED.label)] if one["state"] == Contract.State.DROPPED else []
+        dropped = [_state(one)] if one["state"] == Contract.State.DROPPED else []
         return Lease(*named, tenant, term, "", "", "", _ground(one), dropped)
     paid = _paid(one) if one["state"] == Contract.State.SIGNED else ""
     return Lease(*named, tenant, term, _rent(one), _price(one), paid, _ground(one), list(_warnings(one)))

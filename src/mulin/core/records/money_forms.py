@@ -16,7 +16,7 @@ from mulin.core.records.models import Money
 
 
 class MoneyForm(forms.Form):
-    """One line of the given kinds. A real one can bring a file, so its form is `multipart/form-data`."""
+    """One line of the given kinds. It can bring a file, so its form is `multipart/form-data`."""
 
     kind = forms.ChoiceField(label=_("哪一类收支"))
     fen = AmountField(label=_("金额（元）"))
@@ -30,16 +30,14 @@ class MoneyForm(forms.Form):
     )
     key = TokenField()
 
-    def __init__(self, *args: Any, kinds: Mapping[str, money.Kind], planned: bool = False, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, kinds: Mapping[str, money.Kind], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.kinds, self.planned = kinds, planned
+        self.kinds = kinds
         groups = [
             (title, [(code, kind.title) for code, kind in kinds.items() if kind.incoming == incoming])
             for title, incoming in ((_("收入"), True), (_("支出"), False))
         ]
         self.fields["kind"].choices = [("", _("请选择")), *(one for one in groups if one[1])]  # type: ignore[attr-defined]
-        if planned:
-            del self.fields["receipt"]
 
     def sum(self, about: str = "") -> money.Sum:
         """What a valid form says, for `money.record`."""
@@ -50,7 +48,6 @@ class MoneyForm(forms.Form):
             day=said["day"],
             incoming=self.kinds[said["kind"]].incoming,
             what=said["what"],
-            planned=self.planned,
             about=about,
             receipt=said["receipt"].read() if said.get("receipt") else None,
         )
@@ -72,5 +69,9 @@ class CounterForm(forms.Form):
         offered = listed if self.is_bound else money.standing(listed)
         self.fields["line"].choices = [  # type: ignore[attr-defined]
             ("", _("请选择")),
-            *((str(row.uuid), f"{row.day} {costs.said(row.fen)} {row.what}") for row in offered[::-1] if row.fen > 0),
+            *(
+                (str(row.uuid), f"{_('预算') if row.planned else row.day} {costs.said(row.fen)} {row.what}")
+                for row in offered[::-1]
+                if row.fen > 0
+            ),
         ]

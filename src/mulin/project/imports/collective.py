@@ -134,7 +134,8 @@ class AssetsImport(_OfBooks):
         }
         if lacking := [one.name for some in self.missing.values() for one in some]:
             said = _("原来的 %(n)s 项不在这份表上：%(names)s。它们不会被删掉，存好以后请说明去向。")
-            plan.notes.append(said % {"n": len(lacking), "names": _("、").join(lacking[:NAMED])})
+            names = _("、").join(lacking[:NAMED]) + ("…" if lacking[NAMED:] else "")
+            plan.notes.append(said % {"n": len(lacking), "names": names})
         if len(units | ({named} if named else set())) > 1:
             plan.notes.append(_("面积有的写亩，有的写平方米。写了单位的照单位算，以后两种都显示；没写单位的会退给您。"))
         return plan

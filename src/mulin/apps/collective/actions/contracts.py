@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.collective import queries
 from mulin.apps.collective.actions.keeping import Held, keeping
 from mulin.apps.collective.models import RENT, Asset, Books, Contract, LocalRule
-from mulin.apps.collective.rules import rent
+from mulin.apps.collective.rules import law, rent
 from mulin.apps.collective.wording import day, yuan
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import officers
@@ -21,6 +21,7 @@ from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.normal import name_key
 from mulin.core.records import attachments, money
+from mulin.core.records.days import local_day
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal, need
 
@@ -182,6 +183,7 @@ def sign(
         if held.again is not None:
             return
         need(row.state == State.DRAFT, _("这份合同已经签了，或者作废了。"))
+        _need_other_hands(row, by)
         need(signed_on <= held.today, _("签字的日子不能在将来。"))
         need(starts_on >= row.starts_on, _("不能比草案上写的更早开始。"))
         row.starts_on = starts_on
@@ -216,6 +218,8 @@ def drop(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = 
             return
         listed = row.ground in {Ground.BEFORE, Ground.HOUSEHOLDS} and not any(queries.paid(row).values())
         need(row.state == State.DRAFT or listed, _("签了字或者收过租金的合同不能作废，只能提前终止。"))
+        if listed and (held.today - local_day(row.thread.opened_at)).days > law.MISTAKE_DAYS:
+            _need_other_hands(row, by)
         row.state, row.why, row.next_due = State.DROPPED, why, None
         held.save(row, "contract_dropped")
 
@@ -226,6 +230,7 @@ def end(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, ke
     with keeping(row.books, row, by=by, now=now, key=key) as held:
         if held.again is not None:
             return
+        _need_other_hands(row, by)
         need(row.state == State.SIGNED and row.starts_on <= on < row.ends_on, _("终止的日子要在租期以内。"))
         need(on >= rent.public_by(held.today), _("终止的日子最多往回写一个月，免得欠的租金不见了。"))
         was, row.ends_on, row.why = row.ends_on, on, why
@@ -235,7 +240,7 @@ def end(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, ke
 
 def _need_other_hands(row: Contract, by: Viewer) -> None:
     hers = name_key(by.name) in {name_key(row.tenant), name_key(row.insider)} - {""}
-    need(not hers, _("自己租的，租金要由别人来记。"))
+    need(not hers, _("自己租的，要由别人来记。"))
 
 
 def pay(

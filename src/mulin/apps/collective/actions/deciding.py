@@ -96,7 +96,7 @@ def propose_ending(*, now: datetime) -> None:
     soon = Contract.objects.filter(proposed_on=None, ends_on__range=(today, today + timedelta(days=law.ENDING_DAYS)))
     if not soon.exists():  # as in nearly every tick
         return
-    for row in queries.ending(soon, today).order_by("pk"):
+    for row in queries.ending(soon.filter(books__group__ended_on=None), today).order_by("pk"):
         with keeping(row.books, row, by=SYSTEM, now=now) as held:
             if row.proposed_on is None:
                 _put(held, row, procedures(held.books), f"{row.what}快到期了，以后怎么办", "hear")

@@ -20,6 +20,7 @@ from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct
 from mulin.core.people.models import Person
+from mulin.core.places.normal import name_key
 from mulin.core.places.queries import community_path
 from mulin.core.refusals import Refusal, need
 
@@ -57,7 +58,9 @@ class Rolls:
 
 
 def _need_other_hands(row: Stake, by: Viewer) -> None:
-    need(not (by.person and row.person and str(row.person.uuid) == by.person), NOT_HER_OWN)
+    """Staff logins are seldom tied to a resident, so a namesake does not change a stake either."""
+    hers = by.person and row.person and str(row.person.uuid) == by.person
+    need(not hers and not (row.pk and name_key(row.name) == name_key(by.name)), NOT_HER_OWN)
 
 
 def admit(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key: str = "") -> None:
@@ -137,3 +140,11 @@ def remove(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) ->
             held.enter(books.thread, "list_undone", [], free)
             Stake.objects.filter(pk__in=[row.pk for row in free]).delete()
     return stay
+
+
+def strike(*, stake: Stake, by: Viewer, now: datetime) -> None:
+    """Take one member off who was entered by mistake. She is told, because that needs no lawful reason."""
+    with keeping(stake.books, by=by, now=now) as held:
+        stays = remove(books=held.books, rows=[stake], by=by, now=now)
+        need(not stays, _("这一位已经公示过、分过钱或者改过份额，不能当作登记错了去掉。"))
+        _tell(held, stake, "您的名字当作登记错了，从成员名单上去掉了。")

@@ -11,6 +11,7 @@ from mulin.core.laws import Provision
 from mulin.core.refusals import need
 
 ENDING_DAYS = 90  # before its end a contract is proposed for the agenda
+MISTAKE_DAYS, DROPPED_DAYS = 7, 100  # a contract dropped later than the first stays on the board for the second
 POSTING_DAYS = 15  # after a period, to put up its account
 
 ENDS = {

@@ -28,7 +28,6 @@ from mulin.core.pages import Request, page
 from mulin.core.records import money
 from mulin.core.records.days import local_day
 from mulin.core.records.money_forms import CounterForm, MoneyForm
-from mulin.core.refusals import need
 
 ROWS, LISTED = 25, 50
 OWN_KINDS = {code: kind for code, kind in KINDS.items() if code not in {RENT, SHARED}}
@@ -134,11 +133,6 @@ def _admit(books: Books, form: forms.MemberForm, **acting: Any) -> None:
     members.admit(books=books, rows=[row], key=said["key"], **acting)
 
 
-def _strike(stake: Stake, **acting: Any) -> None:
-    stays = members.remove(books=stake.books, rows=[stake], **acting)
-    need(not stays, _("这一位已经公示过、分过钱或者改过份额，不能当作登记错了去掉。"))
-
-
 def _set_account(stake: Stake, *, account: str | None, **acting: Any) -> None:
     members.set_account(stake=stake, account=account or "", **acting)
 
@@ -161,7 +155,7 @@ def roll(request: Request, number: str) -> HttpResponse:
             "change": Step(_("改份额，从明天起"), forms.SharesForm, partial(members.change, stake=stake)),
             "account": Step(_("改银行账号"), forms.AccountForm, partial(_set_account, stake)),
             "end": Step(_("终止成员身份"), forms.LeaveForm, partial(members.end, stake=stake)),
-            "strike": Step(_("登记错了，去掉"), forms.Press, partial(_strike, stake)),
+            "strike": Step(_("登记错了，去掉"), forms.Press, partial(members.strike, stake=stake)),
         }
     words = request.GET.get("q", "").replace("\x00", "").strip()[:120]
     found = rows.filter(pk=stake.pk) if stake else rows.filter(name__contains=words)

@@ -198,11 +198,21 @@ def _move(held: Held, row: Occasion, to: When, why: str) -> None:
     held.tell([*notes, *((one.person, about, f"{text} {busy}") for one in _release_helpers(held, row))])
 
 
+def _tell_whole(held: Held, row: Occasion, text: str) -> None:
+    """Whoever leads a festival hears of a part that changes by itself."""
+    whole = held.activity.parent
+    if whole and whole.leader and whole.leader not in _concerned(held, row):
+        held.tell([(whole.leader, personal.reference("CC", row.uuid), f"{text}{row.why}")])
+
+
 def move(*, number: str, order: int, to: When, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Another time, place or number of helpers for one occasion; a cancelled one is on again."""
     with holding(number, by, now, key) as held:
         if not held.again:
-            _move(held, held.occasion(order), to, why)
+            before = facts(row := held.occasion(order))
+            _move(held, row, to, why)
+            if facts(row) != before:
+                _tell_whole(held, row, f"改在{spoken(row.starts_at)}，{_where(row)}。")
             _settle(held)
 
 
@@ -239,6 +249,8 @@ def cancel(*, number: str, order: int, why: str, by: Viewer, now: datetime, key:
     with holding(number, by, now, key) as held:
         if not held.again and not (row := held.occasion(order)).cancelled:
             _cancel_all(held, [row], why)
+            if row.ends_at > now:
+                _tell_whole(held, row, f"{spoken(row.starts_at)}的一场不办了。")
 
 
 def _on(day: date | None) -> Q:

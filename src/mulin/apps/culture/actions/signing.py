@@ -102,6 +102,16 @@ def _state(held: Held, size: int, taken: int, *, kept: bool) -> str:
     return State.IN if activity.stage != Stage.CLOSED and size <= lists.free(activity) else State.WAITING
 
 
+def _is_near(row: SignUp, by: Viewer) -> bool:
+    """The actor herself, by name too since staff logins are seldom tied to a resident, or one of her household."""
+    if row.who == by.name:
+        return True
+    if not (by.person and row.person):
+        return False
+    household = Person.objects.filter(uuid=by.person, household__people=row.person)
+    return str(row.person.uuid) == by.person or household.exists()
+
+
 def sign_up_all(
     *,
     number: str,
@@ -133,6 +143,7 @@ def sign_up_all(
             state = _state(held, len(party), listed.size, kept=kept)
             rows = [_row(held, who, state=state, kept=kept) for who in party]
             codes.append(listed.add(rows, namesake=namesake))
+            need(not (kept and any(_is_near(row, by) for row in rows)), _("留出的名额不能给自己和家里人，请别人来办。"))
             if state == State.ENTERED:
                 entered += rows
             else:  # takes a place from the next party
@@ -201,8 +212,9 @@ def _leave(held: Held, going: Sequence[SignUp]) -> None:
         if leader != first.person:
             text = f"{spoken(first.occasion.starts_at)}的一场，有一位帮手来不了，又缺人了。"
             held.tell([(leader, activity.number, text)])
-    elif len(going) > 1:
-        held.tell((row.person, places.about(row), f"报名号{row.code}退掉了。") for row in going[1:])
+    by = held.writer.by
+    asked = by.ref == SYSTEM.ref or by.can_somewhere(VERB)  # at the counter the first is there herself
+    held.tell((row.person, places.about(row), f"报名号{row.code}退掉了。") for row in (going[1:] if asked else going))
     places.catch_up(held)
 
 

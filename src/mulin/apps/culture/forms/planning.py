@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Any
 
@@ -15,9 +16,10 @@ from mulin.apps.culture.actions.planning import LONGEST, Seats, Words
 from mulin.apps.culture.forms.step import Names, Step, lines
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.policies import VERB
+from mulin.apps.culture.queries.activities import File
 from mulin.apps.culture.rules import kinds, window, wording
 from mulin.apps.culture.rules.money import KINDS as MONEY
-from mulin.core.fields import AmountField, ClockField, DayField, MomentField, TokenField, WholeField
+from mulin.core.fields import ClockField, DayField, MomentField, TokenField, WholeField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Kind
 from mulin.core.groups.queries import run_by
@@ -25,7 +27,7 @@ from mulin.core.places import bookings
 from mulin.core.places.models import Facility, Place
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.queries import COMMUNITIES, community_path
-from mulin.core.records import money
+from mulin.core.records import money_forms
 from mulin.core.records.days import ZONE, local_day
 from mulin.core.refusals import need
 
@@ -283,8 +285,8 @@ class PlacesForm(Step):
         self.initial.update({"places": self.file.row.places, "kept": self.file.row.kept})
 
 
-class MoneyForm(Step):
-    """One line of money."""
+class MoneyForm(Step, money_forms.MoneyForm):
+    """One line of money, real or planned."""
 
     planned = forms.TypedChoiceField(
         label=_("记哪一种"),
@@ -292,38 +294,26 @@ class MoneyForm(Step):
         coerce="yes".__eq__,
         widget=forms.RadioSelect,
     )
-    kind = forms.ChoiceField(label=_("类别"), choices=[(code, kind.title) for code, kind in MONEY.items()])
-    what = forms.CharField(label=_("是什么钱"), max_length=money.LONGEST)
-    fen = AmountField(label=_("多少元"))
-    day = DayField(label=_("哪一天"))
-    receipt = forms.FileField(label=_("票据"), required=False, help_text=_("照片或者 PDF，公开给大家看"))
+    field_order = ("planned",)
 
-    def prepare(self) -> None:
-        """Today, unless it is said otherwise."""
-        self.initial["day"] = local_day(self.file.now)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, kinds=MONEY, **kwargs)
 
     def arguments(self) -> dict[str, Any]:
         """The sum."""
-        data = self.cleaned_data
-        said = {name: data[name] for name in ("kind", "fen", "day", "what", "planned")}
-        receipt = data["receipt"].read() if data["receipt"] else None
-        return {"sums": [money.Sum(incoming=MONEY[data["kind"]].incoming, receipt=receipt, **said)], "key": data["key"]}
+        return {"sums": [replace(self.sum(), planned=self.cleaned_data["planned"])], "key": self.cleaned_data["key"]}
 
 
-class CounterForm(Step):
-    """Which line of money was wrong."""
+class CounterForm(Step, money_forms.CounterForm):
+    """Which of its own lines of money was wrong."""
 
-    uuid = forms.ChoiceField(label=_("哪一笔"))
-    why = forms.CharField(label=_("错在哪里"), max_length=money.LONGEST)
+    def __init__(self, *args: Any, file: File, **kwargs: Any) -> None:
+        own = [row for row in file.money if row.thread_id == file.row.thread_id]
+        super().__init__(*args, file=file, rows=own, **kwargs)
 
-    def prepare(self) -> None:
-        """Offer its own lines that hold."""
-        own = [row for row in money.standing(self.file.money) if row.thread_id == self.file.row.thread_id]
-        said = [
-            (str(row.uuid), f"{_('预算') if row.planned else row.day} {row.what} ¥{row.fen // 100}.{row.fen % 100:02}")
-            for row in own
-        ]
-        self.choose("uuid", [("", ""), *said])
+    def arguments(self) -> dict[str, Any]:
+        """The line and the reason."""
+        return {"uuid": self.cleaned_data["line"], "why": self.cleaned_data["why"], "key": self.cleaned_data["key"]}
 
 
 class OutcomeForm(Step):
