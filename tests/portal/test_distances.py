@@ -20,7 +20,7 @@ from mulin.core import jobs, measuring, news
 from mulin.core.gate import PASSER_BY, SYSTEM
 from mulin.core.jobs.running import run_one
 from mulin.core.people import actions as people
-from mulin.core.people import search
+from mulin.core.people import search, taking_part
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.core.records import appendonly, checks, definitions, figures
@@ -186,7 +186,7 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     good, n = again["answered", "BG/"]
     assert f"{n} 件里有 {good} 件" in page()
     rows = page("answered/rows")
-    assert (rows.count("：是<"), rows.count("：不是<")) == (good, n - good)
+    assert (rows.count("：是"), rows.count("：不是")) == (good, n - good)
     for path in ("", *(f"{one.key}/" for one in every), "nearby/rows/"):
         assert len(questions(lambda path=path: Client().get(f"/distances/{path}").content)) <= 12
     assert Client().get("/distances/helped/rows/").status_code == 404
@@ -198,6 +198,15 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     assert "80 位答了，50 位说“是”。另有 32 户抽到了，没有答。" in shown
     assert "50% 的回答是工作人员替本人记的。有 40 份是一小时里" in shown
     assert "住了不到五年的人" in shown
+
+
+def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
+    probe({})
+    number = Thread.objects.earliest("pk").number
+    cases = [Case("BG/GH/", 1, number=number)] * 10 + [Case("BG/GH/", 0, number=number, again=True)]
+    definitions.register(replace(definitions.named("probe", 1), rows="threads", count=lambda _span: cases))
+    keep()
+    assert (page("probe/rows").count("：是<"), page("probe/rows").count("：不是（重新来过")) == (10, 1)
 
 
 def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
@@ -308,6 +317,17 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
     appendonly.remove()
     Measured.objects.filter(key="probe", turn=0).update(good=20)
     assert "2026-03 记下的四个距离和台账对不上" in [one.what for one in checks.findings()]
+
+
+def test_borrowers_who_were_forgotten_are_no_correction(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    borrowers = [world.wang.pk]
+    monkeypatch.setattr(taking_part, "_SOURCES", {"loans": lambda _span: borrowers})
+    keep()
+    assert Measured.objects.get(key="took-part", place="BG/").good == 1
+    borrowers.clear()
+    keep(days=1)
+    assert not Measured.objects.exclude(turn=0).exists()
+    assert not list(measuring.changes(midnight(APRIL) + timedelta(days=2)))
 
 
 def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(world: World, probe, time_machine) -> None:

@@ -129,8 +129,8 @@ def _figures(rows: Iterable[Measured]) -> dict[str, dict[str, tuple[int, int, in
         sorted(rows, key=lambda row: (row.key, row.turn)), lambda row: (row.key, row.turn)
     ):
         found[key] = {row.place: (row.good, row.n, row.value) for row in some if row.n}
-    found.pop(RESIDENTS, None)
-    return found
+    unlike = {RESIDENTS, *(one.key for one in definitions.holding(date.max) if not one.recounted)}
+    return {key: cells for key, cells in found.items() if key not in unlike}
 
 
 def _erased_since(at: datetime) -> bool:

@@ -143,6 +143,7 @@ def _threads(request: Request, cases: list[Case]) -> list[tuple[str, str, str, s
             _("没有人评") if case.good is None else _("是") if case.good else _("不是"),
             seen.get(case.number),
         )
+        verdict = _("%(verdict)s（重新来过的那一次）") % {"verdict": verdict} if case.again else verdict
         found.append((row.title, address(row), row.number, verdict) if row else (_("一件不公开的事"), "", "", verdict))
     return found
 
@@ -163,7 +164,7 @@ def _buildings(sums: list[tuple[str, Counter[int | None]]]) -> list[tuple[str, s
 
 @page(everybody=True)
 def rows(request: Request, key: str) -> HttpResponse:
-    """What a figure is made of, as the records have it now; of buildings those that miss out come first."""
+    """What a figure is made of, as the records have it now; those that miss out come first."""
     book, place, (one,) = _open(request, key)
     told, number = Told(book, one, place.path), request.GET.get("page")
     if not one.rows or told.count is None or told.withheld:
@@ -171,7 +172,7 @@ def rows(request: Request, key: str) -> HttpResponse:
     span = Span(told.count.first, told.count.last, place.path)
     cases = [case for case in Counter(one.count(span)).elements() if case.path.startswith(place.path)]
     if one.rows == "threads":
-        shown = Paginator(cases, ROWS).get_page(number)
+        shown = Paginator(sorted(cases, key=lambda case: case.good != 0), ROWS).get_page(number)
         context: dict[str, object] = {"page": shown, "rows": _threads(request, list(shown))}
     else:
         doors: dict[str, Counter[int | None]] = defaultdict(Counter)
@@ -228,14 +229,12 @@ def _pieces(span: news.Span) -> Iterator[news.Piece]:
     if month := kept.order_by("-month").values_list("month", flat=True).first():
         eight = parts(Book(month, definitions.holding(month)), span.path)
         if any(part.lead.cell for part in eight):
+            said = (joined([part.lead.sentence, part.lead.ground, part.caveats]) for part in eight)
             yield news.Piece(
                 key=f"distances:{month.year}",
                 section=news.DEEDS,
                 title=f"{month.year}年，{TITLE}",
-                text=(
-                    *(joined([it.lead.sentence, it.lead.ground, it.lead.written, it.caveats]) for it in eight),
-                    str(NOBODY_TYPED),
-                ),
+                text=(*said, joined([eight[-1].lead.written, str(NOBODY_TYPED)])),  # the same for all four outcomes
                 weight=8,
                 place_path=span.path,
                 link=f"{reverse('distances')}?place={span.path}",

@@ -184,5 +184,6 @@ def fair(request: Request) -> HttpResponse:
     this, asked = timezone.localdate().year, request.GET.get("year", "")
     year = next((one for one in range(this - 50, this) if str(one) == asked), this)
     context = {"year": year, "this": this, "sums": fairness.of_year(year), "least": fairness.LEAST}
+    context["ways"] = (_("城里借给村里"), _("村里借给城里"))
     context["heads"] = (_("自己借自己的"), _("借给别处"), _("从别处借"), _("想借没借到"))
     return render(request, "sharing/fair.html", context)

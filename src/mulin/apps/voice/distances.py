@@ -15,6 +15,7 @@ from mulin.core.people import taking_part
 from mulin.core.records import definitions
 from mulin.core.records.definitions import THINGS, Case, Definition, Door, Shape, Span
 
+WHICH = ("place_path", "matter__thread__number", "number")
 WAITING = (Door(_("看还在等的事"), "voice:matters", query="state=running&place={path}"),)
 
 
@@ -25,18 +26,18 @@ def _rounds(span: Span, column: str) -> QuerySet[Round]:
 
 
 def _answered(span: Span) -> Iterator[Case]:
-    rows = _rounds(span, "due_month").values_list("place_path", "matter__thread__number", "answered_at", "answer_due")
-    for path, number, at, due in rows:
-        yield Case(path, int(bool(at and due and at < due)), silent=at is None, number=number)
+    for path, number, turn, at, due in _rounds(span, "due_month").values_list(*WHICH, "answered_at", "answer_due"):
+        yield Case(path, int(bool(at and due and at < due)), silent=at is None, number=number, again=turn > 1)
 
 
 def _solved(span: Span) -> Iterator[Case]:
     ways = (Evaluation.How.PHONE, Evaluation.How.COUNTER, Evaluation.How.PAPER, Evaluation.How.MEETING)
     written = Evaluation.objects.filter(matter=OuterRef("matter"), round=OuterRef("number"), how__in=ways)
     rows = _rounds(span, "end_month").filter(result__in=[*JUDGED, Result.UNJUDGED]).annotate(noted=Exists(written))
-    for path, number, result, noted in rows.values_list("place_path", "matter__thread__number", "result", "noted"):
+    for path, number, turn, result, noted in rows.values_list(*WHICH, "result", "noted"):
         silent = result == Result.UNJUDGED
-        yield Case(path, None if silent else int(result == Result.SOLVED), silent=silent, noted=noted, number=number)
+        good = None if silent else int(result == Result.SOLVED)
+        yield Case(path, good, silent=silent, noted=noted, number=number, again=turn > 1)
 
 
 def _heard(span: Span) -> QuerySet[Voice]:
@@ -65,7 +66,7 @@ def register() -> None:
             title=_("按时有了答复的事"),
             sentence=_("居民反映的事，每 100 件有 %(n)s 件在期限里有了第一次答复。"),
             of=THINGS,
-            silent=_("其中 %(n)s 件一直没有答复。"),
+            silent=_("其中 %(n)s 件到当月底还没有答复。"),
             nobody=_("没有人反映过要答复的事。"),
             how=_("一件事算在它该答复的那个月；没解决、重新来过的，再算一次。期限按事情的类别定，只数工作日。"),
             count=_answered,
@@ -113,6 +114,7 @@ def register() -> None:
             nobody=_("没有人说过什么。"),
             how=_("一条民声算在记下它一天以后的那个月。把难办的搁着不立事项，答复和解决的数会好看，这个数就会变大。"),
             count=_left_waiting,
+            recounted=False,
             caveat=True,
             shape=Shape.SUMMED,
             chance=True,

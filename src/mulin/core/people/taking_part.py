@@ -46,9 +46,13 @@ def register_own() -> None:
             sentence=_("每 100 位居民，有 %(n)s 位一年里反映过事、开过会、来过活动、帮过人或者借过东西。"),
             of=definitions.PEOPLE,
             nobody=_("还没有登记居民。"),
-            how=_("月底住在这里的每一位算一次，孩子也算。没有留名字的、没有登记的不算；选举时谁投了票，系统不知道。"),
+            how=_(
+                "月底住在这里的每一位算一次，孩子也算。没有留名字的、没有登记的不算；选举时谁投了票，系统不知道。"
+                "借的东西还了不久就不再记着是谁，所以只数得到最近借过的。"
+            ),
             count=lambda span: residents(span, (pk for source in _SOURCES.values() for pk in source(span))),
             months=12,
+            recounted=False,
             doors=(Door(_("看最近有什么事"), "calendar", query="place={path}"),),
         )
     )

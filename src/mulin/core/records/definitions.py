@@ -84,8 +84,8 @@ class Case(NamedTuple):
     """One thing that is counted, at the place of `path`.
 
     `good` is 1 or 0, or the amount of which a median is taken; with None it is not among the so many. `noted`: a worker
-    wrote it down for somebody. `rushed`: it came in a burst. `number` is its thread. An answer of a sample has the
-    `weight` and `unseen` of `engines.sample.share`, and the `groups` that its author named.
+    wrote it down for somebody. `rushed`: it came in a burst. `number` is its thread; `again`: that was reopened.
+    An answer of a sample has the `weight` and `unseen` of `engines.sample.share`, and the `groups` she named.
     """
 
     path: str
@@ -94,6 +94,7 @@ class Case(NamedTuple):
     noted: bool = False
     rushed: bool = False
     number: str = ""
+    again: bool = False
     weight: int = 0
     unseen: int = 0
     groups: tuple[str, ...] = ()
@@ -136,6 +137,8 @@ class Definition:
         How far back a standing figure looks.
     chance
         Whether chance plays a part, so that it has an interval and can be compared.
+    recounted
+        False where the records do not keep how it stood, so that a later count differs without any correction.
     rows
         What may be listed behind it: `threads`, `buildings`, or nothing.
     doors
@@ -160,6 +163,7 @@ class Definition:
     shape: Shape = Shape.STANDING
     months: int = 1
     chance: bool = False
+    recounted: bool = True
     rows: str = ""
     doors: tuple[Door, ...] = ()
     about: Callable[[Span], tuple[str, date, date] | None] | None = None

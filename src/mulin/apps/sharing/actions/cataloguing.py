@@ -50,9 +50,9 @@ class Facts:
         which = edition if self.kind == Kind.BOOK else station.number
         return hashlib.sha256(f"{self.kind}|{name_key(self.title, 200)}|{which}".encode()).hexdigest()[:32]
 
-    def columns(self, station: Station) -> dict[str, object]:
+    def columns(self, key: str) -> dict[str, object]:
         """As its row holds it."""
-        return {**vars(self), "key": self.key(station), "shelf": shelf_key(self.call_number)}
+        return {**vars(self), "key": key, "shelf": shelf_key(self.call_number)}
 
 
 @dataclass(frozen=True)
@@ -84,8 +84,7 @@ def add_many(*, lines: Sequence[Line], by: Viewer, now: datetime) -> tuple[list[
         new = []
         for key, line in zip(keys, lines, strict=True):
             if key not in items:
-                columns = line.facts.columns(line.station)
-                items[key] = Item(station=line.station, place_path=line.station.place_path, **columns)
+                items[key] = Item(station=line.station, place_path=line.station.place_path, **line.facts.columns(key))
                 new.append(items[key])
         Item.objects.bulk_create(new, BATCH)
         search.index_many(ITEM, map(text_of, new))
@@ -152,7 +151,7 @@ def change(*, item: Item, facts: Facts, by: Viewer, now: datetime, picture: byte
         raise Http404
     with acting(item.place_path, by=by, now=now):
         item = lock(item.pk)
-        Item.objects.filter(pk=item.pk).update(**facts.columns(item.station))
+        Item.objects.filter(pk=item.pk).update(**facts.columns(facts.key(item.station)))
         search.refresh(ITEM, [item.pk])
         if picture:
             _picture(item, picture, by, now)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 
 from django.utils.translation import gettext as _
 
@@ -88,6 +89,7 @@ def title(text: str) -> str:
     return kept[1:-1] if len(kept) > 2 and kept[0] + kept[-1] == "《》" and kept.count("《") == 1 else kept
 
 
+@lru_cache(maxsize=512)  # a long list has few different years
 def year(text: str) -> int | None:
     """The year of a book, also from its month or day; None when none is given.
 
