@@ -59,7 +59,7 @@ def live(stage: Stage, communities: set[str]) -> Iterator[Iterator[datetime]]:
             most = len(known[code]) // MOST
             wanted = {"party": min(party[turn], most), "volunteer": min(volunteers[turn], most)}
             yield Helping(stage, code, turn, known[code], wanted).play()
-    yield monthly(stage)
+    yield by_the_office(stage)
 
 
 def shares(total: int, sizes: Sequence[int]) -> list[int]:
@@ -84,11 +84,21 @@ def last_may(today: date) -> int:
     return max(SOONEST, YEAR - (today - may).days)
 
 
-def monthly(stage: Stage) -> Iterator[datetime]:
-    """Through the year the sub-district office arranges the party members' visits, for all who began."""
+def answers(desk: Rounds, pairs: Sequence[Pair], now: datetime) -> None:
+    """Both sides hand their slips in at the counter, and hear there who the other is."""
+    willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
+    pairing.answer_many(willing=willing, by=desk.worker, now=now)
+    personal.said([notices.about(pair) for pair in pairs], by=desk.worker, now=now)
+    desk.stage.done += 2
+
+
+def by_the_office(stage: Stage) -> Iterator[datetime]:
+    """It arranges the party members' visits through the year, and typed in the remaining answers yesterday."""
     office = Rounds(stage, stage.ground.street.path, stage.cast.office(0))
     for day in range(FIRST_ROUND + RHYTHM, LAST_ROUND, RHYTHM):
         office.at(day, time(9), partial(office.agree, OF_THE_PARTY))
+    asked = Pair.objects.filter(state=Pair.State.PROPOSED).only("uuid")
+    office.at(YEAR - 1, time(16), lambda now: answers(office, list(asked), now))
     return office.play()
 
 
@@ -238,19 +248,10 @@ class Helping(Rounds):
         all_at_once = self.community == FIRST[0] or local_day(now) < day_of(self.stage.today, JOINED)
         stack = len(made) if all_at_once else -(-len(made) // URGENT)
         self.later(now + timedelta(days=ANSWERED), partial(self._first_answers, run, made[:stack]))
-        if made[stack:]:
-            self.at(YEAR - 1, now.time(), partial(self._answers, made[stack:]))
-
-    def _answers(self, made: Sequence[Pair], now: datetime) -> None:
-        """Both sides hand their slips in at the counter, and hear there who the other is."""
-        willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in made}
-        pairing.answer_many(willing=willing, by=self.worker, now=now)
-        personal.said([notices.about(pair) for pair in made], by=self.worker, now=now)
-        self.stage.done += 2
 
     def _first_answers(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
         """The pairs begin, and their first visits follow."""
-        self._answers(made, now)
+        answers(self, made, now)
         if self.community in FIRST:
             self._faces(run, now)
             self.later(now + timedelta(hours=1), self.follow_up)  # some took the place of others

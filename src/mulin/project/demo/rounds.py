@@ -28,7 +28,7 @@ LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday
 FIRST_ROUND = LAST_ROUND - 12 * RHYTHM
 FORGOTTEN = 2  # pairs that are left out of the last round, and overdue today
 TRIES = 50  # to find hours at which every helper is free
-FOUND, MISSED = 0.3, 0.1  # of the rounds: a visit finds something; somebody is not at home
+FOUND, MISSED = 0.15, 0.1  # of the rounds: a visit finds something; somebody is not at home
 
 Act = Callable[[datetime], object]
 
