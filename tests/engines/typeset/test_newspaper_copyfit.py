@@ -74,3 +74,5 @@ def test_a_headline_ends_its_lines_where_the_issue_shows_no_word():
     assert Seams([]).cost("家里现在最需要什么", 3) == INSIDE
     assert parted("敲门三\n声响", 3000, 2, seams, Widths()) == (0, ("敲门三", "声响"))
     assert parted("一二三四五", 2000, 2, seams, Widths()) is None
+    assert parted("来了18位", 4499, 1, seams, Widths()) is None, "a quarter of an em stands on each side of the digits"
+    assert parted("来了18位", 4500, 1, seams, Widths()) == (0, ("来了18位",))

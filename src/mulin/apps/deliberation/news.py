@@ -48,7 +48,8 @@ def _told(read: Shown) -> Piece:
         number=number,
         link=reverse("deliberation:meeting", args=[number]),
         photo=str(photo or ""),
-        about=tuple(topic.thread.number for topic in read.topics if topic.thread),
+        # an item about no matter is told by this piece alone
+        about=tuple(dict.fromkeys(topic.item.about or number for topic in read.topics)),
     )
 
 

@@ -112,8 +112,16 @@ class Head:
         return len(self.lines) * self.size * LEADING + len(self.deck) * DECK * 1.4 + len(self.byline) * SMALL * 1.6
 
 
+def _gaps(text: str) -> list[int]:
+    """The space that is set before each character: a quarter of an em between a Han character and a letter or digit."""
+    mixed = (
+        any(HAN.match(char) for char in pair) and any(LETTER.match(char) for char in pair) for pair in pairwise(text)
+    )
+    return [0, *(EM // 4 if spaced else 0 for spaced in mixed)]
+
+
 def _length(text: str, widths: Widths) -> int:
-    return sum(widths[char] for char in text) - (HALF if text[-1:] in CLOSING and text else 0)
+    return sum(widths[char] for char in text) + sum(_gaps(text)) - (HALF if text[-1:] in CLOSING and text else 0)
 
 
 def typed(title: str) -> tuple[str, ...]:
@@ -134,12 +142,13 @@ def parted(title: str, room: int, most: int, seams: Seams, widths: Widths) -> tu
     if 1 < len(own) <= most and all(_length(line, widths) <= room for line in own):
         return 0, own
     title = "".join(own)
-    sums = [0, *accumulate(widths[char] for char in title)]
-    if sums[-1] - HALF > room * most:
+    gaps = _gaps(title)
+    sums = [0, *accumulate(widths[char] + gap for char, gap in zip(title, gaps, strict=False))]
+    if sums[-1] - sum(gaps) - HALF > room * most:
         return None
 
     def length(start: int, end: int) -> int:
-        return sums[end] - sums[start] - (HALF if title[end - 1] in CLOSING else 0)
+        return sums[end] - sums[start] - gaps[start] - (HALF if title[end - 1] in CLOSING else 0)
 
     @cache
     def best(start: int, left: int) -> tuple[int, int, tuple[str, ...]] | None:
