@@ -70,6 +70,11 @@ def test_her_first_page_knows_where_she_lives(world: World) -> None:
     assert "停车怎么停" not in read(by_card(person(world, "邻村的", community="YX")), "home")
 
 
+def test_the_foot_offers_the_way_in_only_to_who_is_outside(world: World) -> None:
+    assert ">进门</a>" in read(Client(), "home")
+    assert ">我的登录</a>" in read(by_card(world.wang), "home")
+
+
 def test_hours_and_papers_stand_on_one_page_hers_first(world: World) -> None:
     facility("canteen", "银杏食堂", 1, place_path="BG/YX/", hours="Mo-Su 10:45-12:30")
     facility("canteen", "桂花食堂", 2)

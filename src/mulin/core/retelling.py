@@ -7,6 +7,7 @@ what people typed into their blanks stays as it is.
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from datetime import date
 
 from django.utils.translation import gettext, gettext_noop
@@ -54,16 +55,17 @@ def _days(blanks: dict[str, str]) -> dict[str, str]:
     return {"first": short_day(date(*first))} | ({"last": short_day(date(first[0], *last))} if last else {})
 
 
-def retold(text: str) -> str:
-    """In English where Mulin wrote it; anything else as it is."""
+def retold(text: str, named: Callable[[str], str] = str) -> str:
+    """In English where Mulin wrote it; anything else as it is. `named` gives the English of a name in a blank."""
     if not text or not in_english():
         return text
     if text in known:
         return gettext(text)
     for form, pattern in PATTERNS.items():
         if found := pattern.fullmatch(str(text)):
+            blanks = found.groupdict()
             try:
-                return gettext(form) % (found.groupdict() | _days(found.groupdict()))
+                return gettext(form) % ({name: named(words) for name, words in blanks.items()} | _days(blanks))
             except ValueError:  # no such day: somebody typed it
                 break
     return text

@@ -91,7 +91,8 @@ TABS = (
     _Entry("voice:say", pgettext_lazy("tab", "说说心里话"), "message-circle-heart", _("说说")),
     _Entry("voice:matters", _("大家的事"), "list-checks", _("大家")),
 )
-DOOR, OWN_DOOR = _Entry("access:door", _("进门")), _Entry("access:door", _("我的登录"))
+# Drawn bars are kept by their links without the titles, so these two must differ in something else.
+DOOR, OWN_DOOR = _Entry("access:door", _("进门")), _Entry("access:door", _("我的登录"), "user-round")
 FOOTER = (
     _Entry("paper", _("打印纸质表格")),
     _Entry("privacy", _("隐私说明")),

@@ -29,6 +29,7 @@ from mulin.engines.text.showing import Piece
 
 register = template.Library()
 IN_ENGLISH = {"：": ": ", "，": ", ", "、": ", ", "。": ". ", "（": " (", "）": ") ", "　": " "}
+TIMES = re.compile(r"\d\d:\d\d–\d\d:\d\d[，；、,;]?")
 PHRASE = re.compile(r".+?(?:[，。！？；：、]+|$)", re.DOTALL)
 
 
@@ -110,7 +111,6 @@ def moment(value: datetime | None, when: str = "") -> str:
 
 
 register.filter("deadline", language.deadline)
-register.filter("retold", retelling.retold)
 register.filter("section_title", news.section_title)
 register.filter("office_hours", opening_hours_parser.retold)
 
@@ -232,6 +232,18 @@ def phrases(text: str) -> SafeString:
     escaped = conditional_escape(text)
     found = PHRASE.findall(escaped)
     return mark_safe("".join(f'<span class="phrase">{phrase}</span>' for phrase in found) if found[1:] else escaped)
+
+
+@register.filter
+def retold(text: str) -> str:
+    """A title that Mulin composed, in the visitor's language."""
+    return retelling.retold(text, NAMES.title)
+
+
+@register.filter
+def times(text: str) -> SafeString:
+    """Opening hours in which no line ends inside 10:45–12:30."""
+    return mark_safe(TIMES.sub(r'<span class="nowrap">\g<0></span>', conditional_escape(text)))
 
 
 @register.filter

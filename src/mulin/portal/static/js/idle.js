@@ -4,7 +4,7 @@
 (() => {
   const box = document.querySelector("[data-idle]");
   if (!box) return;
-  const MINUTE = 60000, ASKED = "asked", { door, soon, over } = box.dataset, owner = document.body.dataset.draftOwner;
+  const MINUTE = 60000, ASKED = "asked", { door, soon, over, stay, close } = box.dataset, owner = document.body.dataset.draftOwner;
   const limit = box.dataset.idle * 1000, ahead = Math.min(5 * MINUTE, limit / 4);
   const note = box.firstElementChild, line = note.querySelector("p"), button = note.querySelector("button");
   let asked = 0, touched = -Infinity, ended = false, asking = false;
@@ -22,7 +22,7 @@
     if (line.textContent !== words) line.textContent = words;
     if (!words && note.contains(document.activeElement)) document.querySelector("main").focus({ preventScroll: true });
     note.hidden = !words;
-    button.hidden = words === over;
+    button.textContent = words === over ? close : stay;
   }
   async function renew() {
     if (asking) return;
@@ -30,9 +30,10 @@
     try {
       const answer = await fetch(door, { credentials: "same-origin" });
       if (answer.ok) {
-        ended = !(await answer.text()).includes(`data-draft-owner="${owner}"`);
+        const out = !(await answer.text()).includes(`data-draft-owner="${owner}"`);
+        if (!ended) show(out ? over : "");
+        ended = out;
         heard();
-        show(ended ? over : "");
       }
     } catch { /* no connection: the warning stands */ }
     asking = false;
@@ -51,5 +52,10 @@
     if (list.getEntries().some((one) => /fetch|xmlhttprequest/.test(one.initiatorType))) heard();
   }).observe({ entryTypes: ["resource"] });
   for (const kind of ["keydown", "input", "click"]) addEventListener(kind, () => { touched = Date.now(); if (!note.hidden) look(); }, true);
+  button.addEventListener("click", () => {
+    if (line.textContent !== over) return;
+    ended = true;
+    show("");
+  });
   setInterval(look, 10000);
 })();

@@ -6,7 +6,7 @@
   const PREFIX = "long:", SENT = "long-sent", LONG = 200, words = document.body.dataset;
   const SECRET = /pass|pin|token|secret|otp|code/i, CHANGING = /csrf|key$|^back$|based_on|version/;
   const isLong = (f) => f.matches("textarea, input") && f.name && f.form && f.form.getAttribute("method") === "post" && !f.readOnly
-    && (f.type === "textarea" || (f.type === "text" && f.maxLength >= LONG)) && !SECRET.test(f.name)
+    && (f.type === "textarea" || (f.type === "text" && f.maxLength >= LONG && !SECRET.test(f.name)))
     && !f.closest("[data-draft], [data-draft-skip]");
 
   // Words go back only where they were typed: same login, same address, same hidden values (whom it is about), same button.
