@@ -43,12 +43,13 @@ def enters(username, password):
 
 def test_roles_places_and_namesakes(world):
     rows = (
-        "王芳,书记兼回访员,GH,,\n王芳,社工,YX,,\n王芳,网格员,YX,ＷＦ2,\n王芳,社工,GH,wf2,\n李明,社工,,,\n"
+        "王芳,党委书记、主任兼回访员,GH,,\n王芳,社工,YX,,\n王芳,网格员,YX,ＷＦ2,\n王芳,社工,GH,wf2,\n李明,社工,,,\n"
         f"周强,街道办,,,\n吴师傅,单位人员,,,{world.property.name}\n郑好,主任,GH,,\n冯一,社工,GH,gh-worker,\n"
     )
     plan, _source = bring(rows)
     wrong = [(3, "登录名"), (6, "在哪里工作"), (9, "角色"), (10, "登录名")]
     assert [(one.line, one.column) for one in plan.problems] == wrong
+    assert "看不懂“主任”" in str(plan.problems[2])
     assert "街道办 1" in plan.notes[0]
     assert set(RoleGrant.objects.values_list("login__username", "role", "place__path")) == {
         ("王芳", "secretary", "BG/GH/"),

@@ -36,11 +36,14 @@ UNIT = "unit"  # stands in the column of roles, and is none
 OF_A_COMMUNITY = frozenset({"worker", "secretary"})  # an empty cell must not open the whole street to them
 OWN_BODIES = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.OFFICE})
 _ALSO = {
-    "worker": ("社区工作者", "专职社工", "网格员"),
-    "secretary": ("书记", "村书记", "支部书记", "党支部书记", "社区党委书记", "党委书记"),
+    "worker": ("社区工作者", "专职社工", "网格员", "副书记", "副主任", "委员"),
+    "secretary": ("书记", "村书记", "支部书记", "党支部书记", "党总支书记", "社区党委书记", "党委书记"),
     "office": ("街道办事处",),
     "steward": ("系统管理员",),
 }
+_DIRECTOR = frozenset(
+    {"主任", "居委会主任", "村委会主任", "村主任"}
+)  # most secretaries are this too; alone it is unclear
 _STREET = frozenset({"街道", "全街道", "街道办", "街道办事处"})
 
 
@@ -59,9 +62,15 @@ def _role_words() -> dict[str, str]:
 
 
 def _roles(text: str) -> list[str]:
-    found = [_role_words().get(name_key(word), "") for word in re.split(r"[、，,；;/／+兼\n]", text) if word.strip()]
+    words = [word.strip() for word in re.split(r"[、，,；;/／+兼\n]", text) if word.strip()]
+    codes = {word: _role_words().get(name_key(word), "") for word in words}
+    if "secretary" in codes.values():
+        codes = {word: code for word, code in codes.items() if name_key(word) not in _DIRECTOR}
+    found = list(codes.values())
     if not found or not all(found):
-        raise Wrong("role", _("角色只能写：%(roles)s。") % {"roles": _("、").join(role_names().values())})
+        unknown = [_("看不懂“%(word)s”。") % {"word": word} for word, code in codes.items() if not code]
+        allowed = _("角色只能写：%(roles)s。") % {"roles": _("、").join(role_names().values())}
+        raise Wrong("role", " ".join([*unknown, allowed]))
     if UNIT in found and len(set(found)) > 1:
         raise Wrong("role", _("只有工作人员的登录可以担任角色。"))
     return list(dict.fromkeys(found))
