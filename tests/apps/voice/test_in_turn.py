@@ -36,6 +36,11 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
 
     end = worker.post(f"/desk/voice/{last}/answer/", {"text": "在派出所办", "back": "next"}, follow=True)
     assert [voice.thread.number for voice, _same in end.context["rows"]] == [skipped]
+    assert f"{last} 的答复记下了" in end.text
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    assert "同事刚处理过" in colleague.post(f"/desk/voice/{last}/open/", sent).text
+    blank = colleague.post(f"/desk/voice/{skipped}/answer/", {"text": " "})
+    assert blank.context["answer_form"]["text"].label == "怎么答复的（不公开）"
 
 
 @pytest.mark.parametrize(
@@ -45,6 +50,8 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
         ("王桂芳把楼道堵住了，电动车进不去", "电动车进不去"),
         ("隔壁老李家的狗天天叫", ""),
         ("３幢２０１门口漏水", ""),
+        ("公交 12 路早班车总是不来", ""),
+        ("请居委会问问：旅游还组织不组织？", "旅游还组织不组织"),
         ("我有糖尿病想申请低保", ""),
     ],
 )

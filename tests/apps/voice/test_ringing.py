@@ -42,7 +42,7 @@ def rung(caller: Client, number: str, how: str = "later", hours: int = 0, key: s
 
 def test_the_number_stands_with_the_questions(town: Town, caller: Client) -> None:
     page = caller.post(f"/desk/phone/{town.first}/").text
-    assert page.index("tel:00000001001") < page.index("这件事解决了吗") < page.index("本人不想评")
+    assert page.index("tel:00000001001") < page.index("本人不想评") < page.index("这件事解决了吗")
 
 
 def test_tries_are_counted_once_and_order_the_list(town: Town, caller: Client, time_machine) -> None:

@@ -5,6 +5,7 @@ from django.urls import path
 from mulin.apps.voice.desk import alike as desk_alike
 from mulin.apps.voice.desk import (
     attributing,
+    carrying,
     categories,
     exporting,
     hers,
@@ -39,7 +40,7 @@ urlpatterns = [
     path("t/<str:number>/", threads.thread, name="thread"),
     path("t/<str:number>/large/", threads.large, name="large"),
     path("t/<str:number>/large.pdf", threads.large_pdf, name="large_pdf"),
-    path("t/<str:number>/carry.pdf", working.carried, name="carried"),
+    path("t/<str:number>/carry.pdf", carrying.carried, name="carried"),
     path("slip/", slip.door, name="slip_door"),
     path("slip/<str:number>/", slip.slip, name="slip"),
     path("slip/<str:number>/petition/", petitions.petition, name="petition"),

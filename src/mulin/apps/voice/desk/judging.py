@@ -95,7 +95,8 @@ def judge_for_her(request: Request, number: str) -> HttpResponse:
     if rung.is_valid():
         with submit(rung):
             note_try(voice=voice, declined=request.POST["rung"] == "declined", by=viewer, now=now, **rung.cleaned_data)
-            messages.success(request, _("记下了。"))
+            said = _("本人不想评") if request.POST["rung"] == "declined" else _("没人接，或者以后再打")
+            messages.success(request, _("记下了：%(what)s") % {"what": f"{number} {said}"})
             return _on(request)
     form = JudgeForHerForm() if missed else JudgeForHerForm(request.POST or None, request.FILES or None)
     if form.is_valid():
@@ -114,7 +115,7 @@ def judge_for_her(request: Request, number: str) -> HttpResponse:
                 now=now,
                 key=data["key"],
             )
-            messages.success(request, _("评议记下了。"))
+            messages.success(request, f"{number} " + _("评议记下了。"))
             return _on(request)
     return render(request, "voice/judge_desk.html", _questions(request, voice, form, rung), status=status(request))
 

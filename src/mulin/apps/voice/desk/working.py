@@ -23,7 +23,6 @@ from mulin.apps.voice.desk.exporting import matters_saved
 from mulin.apps.voice.forms import ElsewhereForm, LinkForm, LocateForm, OpenForm, TokenForm, WordsForm, apart
 from mulin.apps.voice.matter_body import body
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.paper import carried_pdf
 from mulin.apps.voice.queries import categories, classes, routes, sorting, voices
 from mulin.apps.voice.queries.alike import Alike, alike
 from mulin.apps.voice.queries.categories import Suggested
@@ -32,7 +31,6 @@ from mulin.apps.voice.queries.matters import (
     ROWS,
     STATES,
     by_number,
-    commitments,
     linked_voices,
     matters,
     merged_in,
@@ -154,8 +152,8 @@ def _show_voice(request: Request, voice: Voice, beside: _Beside, *, status: int 
         "same": beside.same,
         "open_form": _open_form(voice, beside),
         "link_form": LinkForm(same=beside.same),
-        "answer_form": sentences.offer(WordsForm(), request),
-        "refer_form": sentences.offer(WordsForm(), request),
+        "answer_form": sentences.offer(_answer(), request),
+        "refer_form": sentences.offer(_refer(), request),
         "print_form": TokenForm(),
         "elsewhere_form": _elsewhere(),
         "locate_form": LocateForm(initial={"text": voice.where}),
@@ -166,10 +164,6 @@ def _show_voice(request: Request, voice: Voice, beside: _Beside, *, status: int 
     if context["in_turn"]:
         context["following"], context["back"] = voices.after(voice, viewer), IN_TURN
         context["open_form"].fields["title"].widget.attrs["autofocus"] = not bound
-    context["answer_form"].asking(_("怎么答复的（不公开）"), _("反映人凭回执看得到。"))
-    context["refer_form"].asking(
-        _("转到哪里、找谁（不公开）"), _("反映人凭回执看得到。会写进台账，不要写反映人的名字和门牌。")
-    )
     for name in ("link", "answer", "refer", "print", "elsewhere", "locate"):
         apart(context[f"{name}_form"], name)
     return render(request, "voice/voice_desk.html", context, status=status)
@@ -191,17 +185,19 @@ def _opened(number: str, data: dict[str, Any], by: Viewer, now: datetime) -> tup
 def _linked(number: str, data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, str]:
     into = parse(data["number"])
     joining.link(voice=number, matter=into, reason=data["reason"], same=data["same"], by=by, now=now)
-    return _("归进去了。"), reverse("voice:matter_desk", args=[into])
+    return _("%(number)s 归进 %(into)s 了。") % {"number": number, "into": into}, reverse(
+        "voice:matter_desk", args=[into]
+    )
 
 
 def _answered(number: str, data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, str]:
     intake.answer(number=number, text=data["text"], by=by, now=now)
-    return _("记下了。"), reverse("voice:pile")
+    return _("%(number)s 的答复记下了。") % {"number": number}, reverse("voice:pile")
 
 
 def _referred(number: str, data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, str]:
     intake.refer(number=number, where=data["text"], by=by, now=now)
-    return _("记下了。"), reverse("voice:pile")
+    return _("%(number)s 记为转到别处了。") % {"number": number}, reverse("voice:pile")
 
 
 def _passed(number: str, data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, str]:
@@ -215,6 +211,15 @@ def _located(number: str, data: dict[str, Any], by: Viewer, now: datetime) -> tu
     return _("记下了。"), reverse("voice:voice_desk", args=[number])
 
 
+def _answer(data: Any = None) -> WordsForm:
+    return WordsForm(data).asking(_("怎么答复的（不公开）"), _("反映人凭回执看得到。"))
+
+
+def _refer(data: Any = None) -> WordsForm:
+    readers = _("反映人凭回执看得到。会写进台账，不要写反映人的名字和门牌。")
+    return WordsForm(data).asking(_("转到哪里、找谁（不公开）"), readers)
+
+
 def _elsewhere(data: Any = None) -> ElsewhereForm:
     return ElsewhereForm(data, communities=communities())
 
@@ -222,8 +227,8 @@ def _elsewhere(data: Any = None) -> ElsewhereForm:
 _WAYS_ON = {
     "open": _Way(OpenForm, _opened),
     "link": _Way(LinkForm, _linked),
-    "answer": _Way(WordsForm, _answered),
-    "refer": _Way(WordsForm, _referred),
+    "answer": _Way(_answer, _answered),
+    "refer": _Way(_refer, _referred),
     "elsewhere": _Way(_elsewhere, _passed),
     "locate": _Way(LocateForm, _located),
 }
@@ -269,6 +274,8 @@ def voice(request: Request, number: str, what: str = "") -> HttpResponse:
             messages.success(request, said, extra_tags=f"draft-open-{number}")
             sentences.keep(request, form.cleaned_data.get("text", ""))
             return _back(request, row) or redirect(where)
+    if what != "locate" and row.state != Voice.State.WAITING:  # its forms are gone, and their errors with them
+        messages.warning(request, _("这一条同事刚处理过，您写的没有存。"))
     return _show_voice(request, row, beside, status=422, **{f"{what}_form": form, "opened": what})
 
 
@@ -379,15 +386,3 @@ def matter(request: Request, number: str, what: str = "") -> HttpResponse:
 def unit_matter(request: Request, number: str, what: str = "") -> HttpResponse:
     """A matter's working page for the unit that answers."""
     return _do(request, number, what, "voice:unit_matter")
-
-
-@page(everybody=True)
-def carried(request: Request, number: str) -> HttpResponse:
-    """A matter on paper for whoever goes there; nobody else is told that there is one."""
-    viewer = request.viewer
-    matter = by_number(number)
-    if matter is None or not gate.may(viewer, "work", matter):
-        raise Http404
-    told = from_speakers(matter, staff=viewer.can("voice.read", matter.place_path))
-    owed = [row for row in commitments(matter) if not (row.delivered_at or row.dropped_at)]
-    return carried_pdf(matter, told, owed, today=local_day(timezone.now()))

@@ -64,6 +64,7 @@ class OpenForm(TokenForm):
     )
     same = forms.BooleanField(required=False, initial=True)
 
+    field_order = ("key", "title", "category", "where", "klass", "ask", "description")  # what must be given comes first
     ROUTED = "routed"
 
     def __init__(

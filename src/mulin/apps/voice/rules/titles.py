@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterable
 
 CLAUSE = re.compile(r"[^，。！？；：,.!?;:\s]+")
-OPENING = re.compile(r"^(?:我(?:想|要|来)?(?:反映|说)(?:一下)?|请问|麻烦|那个|我们的?|咱们的?)+")
+SPACED = re.compile(r" *(\d+) *")  # the spaces around a number end no clause
+OPENING = re.compile(r"^(?:我(?:想|要|来)?(?:反映|说)(?:一下)?|请问|请.{0,3}问问|麻烦|那个|我们的?|咱们的?)+")
 PERSONAL = re.compile(
     r"\d|[我你您他她]|[老小阿][王李张刘陈杨黄赵吴周]|大[爷妈伯]|阿[姨婆]|师傅|先生|女士|家的|病|低保|残疾"
 )
@@ -21,7 +22,7 @@ def suggested(words: str, names: Iterable[str] = ()) -> str:
     >>> suggested("3-201 的王大爷天天半夜唱歌")
     ''
     """
-    for found in CLAUSE.findall(words)[:3]:
+    for found in CLAUSE.findall(SPACED.sub(r"\1", words))[:3]:
         clause = OPENING.sub("", found)
         named = PERSONAL.search(clause) or any(name and name in clause for name in names)
         if SHORTEST <= len(clause) <= LONGEST and not named:
