@@ -12,8 +12,19 @@ from mulin.core import gate
 from mulin.core.access import tokens
 from mulin.core.access.models import ApiKey, Card, Login, Look, OneTimeLink, RoleGrant
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group, Kind, Membership, Office
+from mulin.core.groups.models import Kind, Membership, Office
 from mulin.core.people.models import Person
+
+# The ways to work for a unit. Every judgement asks them, so they are put together once.
+_BY_LOGIN = Login.objects.filter(is_active=True, group__answers=True).values_list("group__uuid")
+_AS_STAFF = Login.objects.filter(
+    is_active=True,
+    kind=Login.Kind.STAFF,
+    place__groups__kind__in=[Kind.COMMITTEE, Kind.OFFICE],
+    place__groups__answers=True,
+).values_list("place__groups__uuid")
+_AS_MEMBER = Membership.objects.filter(group__answers=True).values_list("group__uuid")
+_IN_OFFICE = Office.objects.filter(group__answers=True).values_list("group__uuid")
 
 
 def card_by_token(token: str) -> Card | None:
@@ -58,15 +69,11 @@ def link_by_macs(macs: Iterable[str]) -> OneTimeLink | None:
 
 def works_for(people: Iterable[Person], *, since: date) -> set[str]:
     """The units (their uuids) whose staff somebody was since a day: by a login, as a member, or in an office."""
-    mine = Login.objects.filter(Q(person__in=list(people)) | Q(resident__in=list(people)), is_active=True)
-    then = Q(person__in=list(people)) & (Q(ends_on=None) | Q(ends_on__gte=since))
-    rows = Group.objects.filter(
-        Q(pk__in=mine.exclude(group=None).values("group"))
-        | Q(pk__in=Membership.objects.filter(then).values("group"))
-        | Q(pk__in=Office.objects.filter(then).values("group"))
-        | Q(kind__in=[Kind.COMMITTEE, Kind.OFFICE], place__in=mine.filter(kind=Login.Kind.STAFF).values("place"))
-    )
-    return {str(unit) for unit in rows.filter(answers=True).values_list("uuid", flat=True)}
+    keys = [one.pk for one in people]
+    hers = Q(person__in=keys) | Q(resident__in=keys)
+    then = Q(person__in=keys) & (Q(ends_on=None) | Q(ends_on__gte=since))
+    rows = _BY_LOGIN.filter(hers).union(_AS_STAFF.filter(hers), _AS_MEMBER.filter(then), _IN_OFFICE.filter(then))
+    return {str(unit) for (unit,) in rows}
 
 
 def logins_of(people: list[Person]) -> set[str]:
