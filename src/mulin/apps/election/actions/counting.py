@@ -22,6 +22,7 @@ from mulin.apps.election.rules import marks, voting
 from mulin.core.access import tokens
 from mulin.core.gate import Viewer
 from mulin.core.places.normal import name_key
+from mulin.core.records.locking import save_locked
 from mulin.core.refusals import Refusal, need
 from mulin.engines import tally
 
@@ -146,11 +147,11 @@ def type_sheets(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datet
     """
     with _at_table(seat, TYPISTS, now) as held:
         vote, last = voting.current(held.state, "counting"), last_typed(seat)
+        there = {one.number: one for one in seat.table.sheets.filter(number__in=readings)}
+        typed = []
         for number, reading in sorted(readings.items()):
             text, facts = _text(vote.ballot, reading), {"n": number, "next": last + 1, "all": vote.papers.returned}
-            sheet = Sheet.objects.filter(table=seat.table, number=number).first() or Sheet(
-                table=seat.table, number=number
-            )
+            sheet = there.get(number) or Sheet(table=seat.table, number=number)
             if getattr(sheet, seat.role) == text:
                 continue
             voting.need_open_table(held.state, seat.table.order)
@@ -161,8 +162,10 @@ def type_sheets(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datet
             if sheet.first and sheet.second:
                 differ = tally.differences(vote.ballot, marks.read(sheet.first), marks.read(sheet.second))
                 sheet.agreed = "" if differ else sheet.first
-            sheet.save()
+            typed.append(sheet)
             last = max(last, number)
+        save_locked([one for one in typed if one.number in there], [seat.role, "agreed"])
+        Sheet.objects.bulk_create(one for one in typed if one.number not in there)
 
 
 def decide(*, seat: Seat, number: int, reading: tally.Reading, now: datetime, key: str = "") -> None:

@@ -48,10 +48,12 @@ class Held(File):
     def move(self, verb: str, **fact: Any) -> None:
         """Check one step against the rules, and write it."""
         self.state = fold.step(self.state, self.writer.entry(self.row.thread, verb, fact))
-        for name, value in columns(self.state).items():
+        changed = {name: value for name, value in columns(self.state).items() if getattr(self.row, name) != value}
+        for name, value in changed.items():
             setattr(self.row, name, value)
-        self.row.save()
-        self.writer.face(self.row.thread, state=self.row.phase)
+        self.row.save(update_fields=changed)
+        if (self.row.thread.state, self.row.thread.changed_at) != (self.row.phase, self.writer.now):
+            self.writer.face(self.row.thread, state=self.row.phase)
 
     def need_apart(self, who: Who) -> None:
         """Insist that she neither stands nor shares a door with somebody who does."""
