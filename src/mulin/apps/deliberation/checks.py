@@ -22,6 +22,7 @@ def _rooms() -> Iterator[int | Finding]:
     spoken = Entry.objects.filter(thread__kind="meeting", verb__in=room_rules.VERBS).values("thread")
     meetings = {row.thread_id: row for row in Meeting.objects.filter(thread__in=spoken).select_related("thread")}
     series = {row.meeting_id: str(row.series.uuid) for row in SeriesStep.objects.select_related("series")}
+    rows = projection.stored()
     for thread, lines in told(Entry.objects.filter(thread__in=list(meetings))):
         meeting = meetings[thread]
         number = meeting.thread.number
@@ -30,7 +31,7 @@ def _rooms() -> Iterator[int | Finding]:
         except Refusal as refusal:
             yield Finding(number, f"会场的台账里有不合规矩的一步：{refusal}")
         else:
-            for what in projection.differences(meeting, room):
+            for what in projection.differences(meeting, room, rows):
                 yield Finding(number, f"会场和台账不一致：{what}")
             if series.get(meeting.pk, "") != room.series:
                 yield Finding(number, "三会和台账不一致")

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 from uuid import UUID
+
+from django.db.models import Model
 
 from mulin.apps.deliberation.models import Appraisal, Count, Motion, Opinion, Remark, Speech
 from mulin.apps.deliberation.rules import counting, state
@@ -76,6 +79,7 @@ def _appraisal(one: state.Appraisal) -> dict[str, Any]:
     }
 
 
+Stored = defaultdict[tuple[type[Model], int], list[Any]]
 Columns = Callable[[Any], dict[str, Any]]
 PARTS: tuple[tuple[str, type[Any], Columns], ...] = (
     ("speeches", Speech, _speech),
@@ -89,36 +93,54 @@ _SEATS = ("seat", "mover", "seconder")
 _SEALED = ("gist", "text")
 
 
-def project(meeting: Meeting, before: Room, after: Room) -> None:
-    """Write the rows of everything that an act changed."""
+def project(meeting: Meeting, before: Room, after: Room, known: Mapping[str, Model]) -> dict[str, Model]:
+    """Write the rows of everything that an act changed, and give them by uuid. `known` rows need not be read."""
+    written = {}
     for name, model, columns in PARTS:
         was = getattr(before, name)
         for uuid, one in getattr(after, name).items():
             if was.get(uuid) == one:
                 continue
-            values = {key: _row(meeting, model, key, value) for key, value in columns(one).items()}
-            row, _new = model.objects.update_or_create(uuid=uuid, defaults={"meeting": meeting, **values})
+            values = {key: _row(meeting, model, key, value, known) for key, value in columns(one).items()}
+            if uuid in was:
+                row, _new = model.objects.update_or_create(uuid=UUID(uuid), defaults={"meeting": meeting, **values})
+            else:
+                row = model.objects.create(uuid=UUID(uuid), meeting=meeting, **values)
+            written[uuid] = row
             if isinstance(one, state.Motion) and (one.vote or one.earlier):
                 row.counts.all().delete()
                 counts = one.vote.counts if one.vote else ()
                 Count.objects.bulk_create(Count(motion=row, **counting.columns(count)) for count in counts)
+    return written
 
 
-def _row(meeting: Meeting, model: type[Any], key: str, value: Any) -> Any:
+def _row(meeting: Meeting, model: type[Any], key: str, value: Any, known: Mapping[str, Model]) -> Any:
     """A reference of the rules as the row it points at."""
     if key in _SEATS:
         return Attendance.objects.filter(meeting=meeting, uuid=UUID(value)).first() if value else None
     if key == "amends":
         return Motion.objects.filter(uuid=UUID(value)).first() if value else None
     if key in _SEALED and model is not Motion:
-        return Sealed.objects.filter(uuid=UUID(value)).first() if value else None
+        return known.get(value) or Sealed.objects.filter(uuid=UUID(value)).first() if value else None
     return value
 
 
-def differences(meeting: Meeting, room: Room) -> Iterator[str]:
+def stored() -> Stored:
+    """The rows of all rooms, by model and primary key of the meeting."""
+    found: Stored = defaultdict(list)
+    for _name, model, _columns in PARTS:
+        joined = [one.name for one in model._meta.concrete_fields if one.is_relation and one.name != "meeting"]  # noqa: SLF001
+        for row in model.objects.select_related(*joined):
+            found[model, row.meeting_id].append(row)
+    for count in Count.objects.select_related("motion"):
+        found[Count, count.motion.meeting_id].append(count)
+    return found
+
+
+def differences(meeting: Meeting, room: Room, found: Stored) -> Iterator[str]:
     """What of the rows is not what the entries say, in words."""
     for name, model, columns in PARTS:
-        rows = {str(row.uuid): row for row in _rows(model, meeting)}
+        rows = {str(row.uuid): row for row in found[model, meeting.pk]}
         said = getattr(room, name)
         if rows.keys() != said.keys():
             yield f"{_WORDS[name]}的条数"
@@ -128,7 +150,7 @@ def differences(meeting: Meeting, room: Room) -> Iterator[str]:
                     yield f"{_WORDS[name]}（{key}）"
     counts = {
         (str(row.motion.uuid), row.channel): (row.issued, row.yes, row.no, row.abstain, row.invalid)
-        for row in Count.objects.filter(motion__meeting=meeting).select_related("motion")
+        for row in found[Count, meeting.pk]
     }
     said_counts = {
         (uuid, count.channel): (count.issued, count.yes, count.no, count.abstain, count.invalid)
@@ -137,11 +159,6 @@ def differences(meeting: Meeting, room: Room) -> Iterator[str]:
     }
     if counts != said_counts:
         yield "票数"
-
-
-def _rows(model: type[Any], meeting: Meeting) -> Any:
-    joined = [field.name for field in model._meta.concrete_fields if field.is_relation and field.name != "meeting"]  # noqa: SLF001
-    return model.objects.filter(meeting=meeting).select_related(*joined)
 
 
 def _plain(key: str, value: Any) -> Any:

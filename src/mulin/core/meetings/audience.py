@@ -50,11 +50,12 @@ def register(name: str, source: Source) -> None:
     _sources[name] = source
 
 
-def _asked(meeting: Meeting) -> Iterator[Draft]:
-    for line in meeting.roll.select_related("person").order_by("pk"):
+def _asked(meeting: Meeting, state: rules.Meeting) -> Iterator[Draft]:
+    for line in meeting.roll.select_related("person").order_by("pk") if state.roll else ():
         if line.person:
             yield direct.to_person(line.person)
-    for row in meeting.invitations.select_related("unit", "office__group", "office__person").order_by("pk"):
+    joins = ["office__group", "office__person"] if any(one.office for one in state.invited.values()) else []
+    for row in meeting.invitations.select_related("unit", *joins).order_by("pk") if state.invited else ():
         if row.office and row.office.person:
             yield direct.to_person(row.office.person)
         elif unit := row.office.group if row.office else row.unit:
@@ -74,7 +75,7 @@ def of(meeting: Meeting, state: rules.Meeting, orders: Iterable[int], numbers: I
         Recipient(direct.to_person(row.person), follows_matter=row.thread.kind == "matter")
         for row in following.of([meeting.thread.number, *topics.numbers])
     ]
-    return once([*found, *map(Recipient, _asked(meeting)), *followers])
+    return once([*found, *map(Recipient, _asked(meeting, state)), *followers])
 
 
 def once(recipients: Iterable[Recipient]) -> list[Recipient]:

@@ -48,10 +48,12 @@ def text_hash(text: str) -> str:
 def project_rows(meeting: Meeting, before: rules.Meeting, after: rules.Meeting) -> None:
     """Write what one step changed in the rows of items, seats and invitations, and add items."""
     for order, item in after.items.items():
-        if item != before.items.get(order):
-            AgendaItem.objects.update_or_create(meeting=meeting, order=order, defaults=_item(item))
+        if order not in before.items:
+            AgendaItem.objects.create(meeting=meeting, order=order, **_item(item))
+        elif item is not before.items[order] and _item(item) != _item(before.items[order]):
+            AgendaItem.objects.filter(meeting=meeting, order=order).update(**_item(item))
     for name, seat in after.seats.items():
-        if name in before.seats and seat != before.seats[name]:
+        if name in before.seats and seat.left_at != before.seats[name].left_at:
             Attendance.objects.filter(meeting=meeting, uuid=name).update(left_at=seat.left_at)
     for order in before.items.keys() - after.items.keys():
         AgendaItem.objects.filter(meeting=meeting, order=order).delete()
@@ -91,15 +93,17 @@ def project(writer: Writer, meeting: Meeting, state: rules.Meeting) -> None:
         setattr(meeting, name, value)
     if changed:  # who comes and goes changes nothing here
         meeting.save(update_fields=changed)
-    convenor = meeting.convenor
-    writer.face(
-        meeting.thread,
-        title=state.title,
-        state=state.phase.value,
-        holder=convenor.name if convenor else "",
-        holder_ref=str(convenor.uuid) if convenor else "",
-        due=_due(state),
-    )
+    convenor, thread = meeting.convenor, meeting.thread
+    face = {
+        "title": state.title,
+        "state": state.phase.value,
+        "holder": convenor.name if convenor else "",
+        "holder_ref": str(convenor.uuid) if convenor else "",
+        "due": _due(state),
+    }
+    news = {name: value for name, value in face.items() if getattr(thread, name) != value}
+    if news or thread.changed_at != writer.now:
+        writer.face(thread, **news)
 
 
 def _uuid(row: Any) -> str:

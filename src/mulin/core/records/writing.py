@@ -161,18 +161,19 @@ _outer: ContextVar[Writer | None] = ContextVar("mulin_writer", default=None)
 
 
 @contextmanager
-def writing(*, by: Viewer, now: datetime, on_behalf_of: str = "") -> Iterator[Writer]:
+def writing(*, by: Viewer, now: datetime, on_behalf_of: str = "", savepoint: bool = True) -> Iterator[Writer]:
     """One transaction of the register.
 
     An action called inside another's (an event handler, say) joins it: its entries stand in the order they were said
-    and are appended together at the end, so that the head is locked last and shortly.
+    and are appended together at the end, so that the head is locked last and shortly. Without a `savepoint` its
+    failure ends the whole transaction.
     """
     outer = _outer.get()
     inner = Writer(by=by, now=now, on_behalf_of=on_behalf_of)
     if outer is not None:
         inner.pending, said = outer.pending, len(outer.pending)
         try:
-            with transaction.atomic():
+            with transaction.atomic(savepoint=savepoint):
                 yield inner
         except BaseException:
             del outer.pending[said:]  # what the inner action said is undone with it

@@ -5,9 +5,11 @@ from __future__ import annotations
 import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any
+from typing import Any, TypeVar
+
+from django.db.models import Model
 
 from mulin.apps.deliberation.projection import project
 from mulin.apps.deliberation.rules import room as rules
@@ -18,6 +20,7 @@ from mulin.core.records.sealed import seal
 from mulin.core.records.writing import Line
 
 LONGEST_GIST, LONGEST_TEXT = 4000, 2000
+Row = TypeVar("Row", bound=Model)
 
 
 @dataclass
@@ -29,6 +32,7 @@ class Acting:
     act: str
     at: datetime
     again: bool
+    rows: dict[str, Model] = field(default_factory=dict)  # what this act has stored, by uuid
 
     def say(self, verb: str, **fact: Any) -> Room:
         """Take one step."""
@@ -36,13 +40,22 @@ class Acting:
         payload = {"act": self.act, "at": self.at.isoformat(), **fact}
         line = Line(verb, writer.by.ref, "", writer.now, payload)
         self.room = rules.step(before, self.held.state, line)
-        writer.entry(self.held.meeting.thread, verb, payload)
-        project(self.held.meeting, before, self.room)
+        self.held.write(verb, payload)
+        self.rows |= project(self.held.meeting, before, self.room, self.rows)
         return self.room
 
     def sealed(self, text: str) -> dict[str, Any] | None:
         """Words as an entry may name them; None when there are none."""
-        return seal(text)[1] if text else None
+        if not text:
+            return None
+        row, named = seal(text)
+        self.rows[str(row.uuid)] = row
+        return named
+
+    def row(self, model: type[Row], name: uuid.UUID | str) -> Row:
+        """The row of that uuid; it is read only if this act has not just written it."""
+        found = self.rows.get(str(name))
+        return found if isinstance(found, model) else model._default_manager.get(uuid=name)  # noqa: SLF001 - public by name
 
 
 @contextmanager
@@ -51,7 +64,6 @@ def acting(
 ) -> Iterator[Acting]:
     """Lock the meeting of that number and fold it with its room."""
     name = act or uuid.uuid4()
-    with transition(number, by=by, now=now, key=f"act:{name}") as held:
-        state, room = rules.fold(held.writer.lines(held.meeting.thread))
-        held.state = state
+    with transition(number, by=by, now=now, act=name) as held:
+        _meeting, room = rules.fold(held.lines)
         yield Acting(held, room, str(name), at or now, held.again)

@@ -50,7 +50,7 @@ def appraise(
     """Write down what one of those concerned says of a duty. Who spoke of the matter thereby judges it, too."""
     with acting(number, by=by, now=now, act=act, at=at) as room:
         if not room.again:
-            owed = Duty.objects.filter(uuid=duty).first()
+            owed = Duty.objects.select_related("resolution__thread", "owner").filter(uuid=duty).first()
             if owed is None:
                 raise Refusal(_("没有这一项承诺。"))
             room.say(
@@ -63,7 +63,7 @@ def appraise(
                 solved=solved,
                 satisfied=satisfied,
             )
-            judge = Attendance.objects.get(meeting=room.held.meeting, uuid=seat)
+            judge = room.row(Appraisal, room.act).seat
             _refuse_own_work(owed, judge, by)
             if owed.number:
                 publish(
@@ -80,4 +80,4 @@ def appraise(
                         logins=tuple(sorted(logins_at(judge))),
                     )
                 )
-        return Appraisal.objects.get(uuid=room.act)
+        return room.row(Appraisal, room.act)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from datetime import datetime
+from typing import Any
 
 from django.db.models import Exists, OuterRef, Q
 from django.utils.translation import gettext as _
@@ -35,6 +36,9 @@ from mulin.core.notifications.contacts import Contact
 from mulin.core.records.days import local_day
 
 APP = "deliberation"
+_ITEMS = AgendaItem.objects.values_list(
+    "meeting__thread__number", "order", "meeting", Exists(Attendance.objects.filter(meeting=OuterRef("meeting")))
+)
 
 
 def _seated(seat: Attendance, place_path: str) -> Iterator[Recipient]:
@@ -66,21 +70,38 @@ def contacts(numbers: Iterable[str]) -> dict[str, Contact]:
 
 def concerned(topics: Topics) -> Iterator[Recipient]:
     """Who spoke, moved, gave an opinion, objected or holds a duty: at this meeting or another about the same."""
-    same = AgendaItem.objects.filter(about__in=topics.numbers).values_list("meeting__thread__number", "order")
-    on = Q(pk__in=[])
-    for number, order in {*topics.items, *same}:
-        on |= Q(meeting__thread__number=number, order=order)
-    motions = Motion.objects.filter(on)
-    took_part = Q(pk__in=motions.values("mover")) | Q(pk__in=motions.values("seconder"))
-    for model in (Speech, Opinion, Remark):
-        took_part |= Q(pk__in=model.objects.filter(on).values("seat"))
-    for seat in Attendance.objects.filter(took_part).select_related("person", "unit", "office__group").order_by("pk"):
-        yield from _seated(seat, topics.place_path)
-    resolved = Q(resolution__motion__in=motions)
-    for duty in Duty.objects.filter(resolved | Q(number__in=topics.numbers)).select_related("owner").order_by("pk"):
-        yield Recipient(direct.to_unit(duty.owner, topics.place_path))
-    objections = ResolutionObjection.objects.filter(resolved).select_related("person", "resolution__thread")
-    yield from map(_objector, objections.order_by("pk"))
+    items = _taken_up(topics)
+    motions = _on(items, Motion, "pk", "mover", "seconder")
+    took_part = {seat for _pk, *seats in motions for seat in seats}
+    took_part.update(seat for model in (Speech, Opinion, Remark) for (seat,) in _on(items, model, "seat"))
+    if took_part:
+        for seat in Attendance.objects.filter(pk__in=took_part - {None}).select_related("person").order_by("pk"):
+            yield from _seated(seat, topics.place_path)
+    resolved = Q(resolution__motion__in=[pk for pk, *_seats in motions]) if motions else Q()
+    if motions or topics.numbers:
+        for duty in (
+            Duty.objects.filter(resolved | Q(number__in=topics.numbers)).prefetch_related("owner").order_by("pk")
+        ):
+            yield Recipient(direct.to_unit(duty.owner, topics.place_path))
+    if motions:
+        objections = ResolutionObjection.objects.filter(resolved).select_related("person", "resolution__thread")
+        yield from map(_objector, objections.order_by("pk"))
+
+
+def _taken_up(topics: Topics) -> set[tuple[int, int]]:
+    """Meeting and order of these items and of others about the same, where anybody has sat in the meeting."""
+    rows = list(_ITEMS.filter(about__in=topics.numbers)) if topics.numbers else []
+    if rest := set(topics.items) - {row[:2] for row in rows}:
+        rows += [row for row in _ITEMS.filter(meeting__thread__number__in={one[0] for one in rest}) if row[:2] in rest]
+    return {(meeting, order) for _number, order, meeting, sat in rows if sat}
+
+
+def _on(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tuple[Any, ...]]:
+    """Some columns of what was said on these items."""
+    if not items:
+        return []
+    rows = model.objects.filter(meeting__in={meeting for meeting, _order in items})
+    return [row[2:] for row in rows.values_list("meeting", "order", *columns) if row[:2] in items]
 
 
 def _tell(held: Held, news: str, *, on_matters: Iterable[str] = ()) -> None:

@@ -10,13 +10,11 @@ from mulin.apps.deliberation.actions import informing
 from mulin.apps.deliberation.actions.holding import holding
 from mulin.apps.deliberation.actions.recounting import on_sitting_changed
 from mulin.apps.deliberation.actions.remarks import on_remark_heard
-from mulin.apps.deliberation.models import Duty, ResolvedMatter
-from mulin.apps.deliberation.rules import room as rules
+from mulin.apps.deliberation.models import Duty, Motion, ResolvedMatter
+from mulin.apps.deliberation.rules.state import OPEN
 from mulin.core import events
 from mulin.core.events import CommitmentDelivered, MatterClosed, MatterDelivered, MatterReopened, MeetingClosing
 from mulin.core.gate import SYSTEM
-from mulin.core.records.models import Thread
-from mulin.core.records.writing import lines_of
 from mulin.core.refusals import Refusal
 
 _RUNNING = ("in_force", "delivered", "evaluated")
@@ -57,9 +55,9 @@ def on_reopened(event: MatterReopened) -> None:
 
 def on_closing(event: MeetingClosing) -> None:
     """A meeting does not end over a motion nobody decided."""
-    _meeting, room = rules.fold(lines_of(Thread.objects.get(number=event.meeting)))
-    if room.undecided:
-        raise Refusal(_("还有动议没有表决，也没有撤回：%(text)s") % {"text": room.undecided[0].text[:60]})
+    undecided = Motion.objects.filter(meeting__thread__number=event.meeting, state__in=OPEN).order_by("pk")
+    for text in undecided.values_list("text", flat=True)[:1]:
+        raise Refusal(_("还有动议没有表决，也没有撤回：%(text)s") % {"text": text[:60]})
 
 
 def subscribe() -> None:

@@ -66,7 +66,7 @@ def resolve(
         there = Resolution.objects.filter(motion=row).select_related("thread").first()
         if there is not None:
             return there
-        meeting, room = room_rules.fold(held.writer.lines(held.meeting.thread))
+        meeting, room = room_rules.fold(held.lines)
         moved = room.motions[str(motion)]
         if moved.state != "passed" or moved.amends:
             raise Refusal(_("只有表决通过的动议才能成为决议。"))

@@ -26,7 +26,7 @@ def ask(
     with acting(number, by=by, now=now, act=act, at=at) as room:
         if not room.again:
             room.say("speech_asked", item=item, seat=str(seat), side=side)
-        return Speech.objects.get(uuid=room.act)
+        return room.row(Speech, room.act)
 
 
 def speak(
@@ -49,7 +49,7 @@ def speak(
         if not room.again:
             fact = {"item": item, "seat": str(seat), "side": side, "seconds": seconds}
             room.say("spoken", **fact, speech=str(speech) if speech else "", gist=room.sealed(said))
-        return Speech.objects.get(uuid=speech or room.act)
+        return room.row(Speech, speech or room.act)
 
 
 def waive(
@@ -59,4 +59,4 @@ def waive(
     with acting(number, by=by, now=now, act=act, at=at) as room:
         if not room.again:
             room.say("speech_waived", speech=str(speech))
-        return Speech.objects.get(uuid=speech)
+        return room.row(Speech, speech)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from typing import Any
 from uuid import UUID, uuid5
 
 from django.utils import timezone
@@ -16,9 +17,9 @@ from mulin.apps.deliberation.rules.arrivals import Arrival
 from mulin.core import gate
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings import actions
-from mulin.core.meetings.actions import AlreadyThere
+from mulin.core.meetings.actions import AlreadyThere, Coming
+from mulin.core.meetings.actions.door import Namesake
 from mulin.core.meetings.actions.eligibility import AgeUnclear, NoVote
-from mulin.core.meetings.actions.signing import Namesake
 from mulin.core.meetings.models import Attendance, Capacity
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.people.models import Person
@@ -75,7 +76,11 @@ def _picked(sent: Sent, key: str, typed: str) -> Comer:
     return Comer(typed, "")
 
 
-def _meant(sent: Sent, typed: str, door: str = "") -> Comer:
+def _meant(sent: Sent, typed: str) -> Comer:
+    return _one_of(comers(typed, sent.meeting, sent.by, sent.now), typed)
+
+
+def _one_of(found: list[Comer], typed: str) -> Comer:
     """Who is meant by what was typed.
 
     Raises
@@ -84,7 +89,6 @@ def _meant(sent: Sent, typed: str, door: str = "") -> Comer:
         Nobody of that name is known, or several are.
 
     """
-    found = comers(typed, sent.meeting, sent.by, sent.now, door=door)
     if len(found) == 1:
         return found[0]
     if not found:
@@ -96,21 +100,17 @@ def _meant(sent: Sent, typed: str, door: str = "") -> Comer:
     raise Choices(said, [(one.key, one.name, one.note) for one in found])
 
 
-def _enter(sent: Sent, comer: Comer, at: datetime, act: UUID) -> Attendance:
-    return actions.sign_in(
-        number=sent.number,
-        person=comer.person if comer.office is None and comer.listed is None else None,
-        office=comer.office,
-        listed=comer.listed,
-        name=comer.name,
-        capacity=_capacity(sent, comer),
-        of_age=sent.data.get("pick", "").startswith(ADULT),
-        another=sent.data.get("pick", "").endswith(ANOTHER),
-        by=sent.by,
-        now=sent.now,
-        at=at,
-        act=act,
-    )
+def _who(sent: Sent, comer: Comer) -> dict[str, Any]:
+    """She, as a sign-in and a line of a sheet name her."""
+    return {
+        "person": comer.person if comer.office is None and comer.listed is None else None,
+        "office": comer.office,
+        "listed": comer.listed,
+        "name": comer.name,
+        "capacity": _capacity(sent, comer),
+        "of_age": sent.data.get("pick", "").startswith(ADULT),
+        "another": sent.data.get("pick", "").endswith(ANOTHER),
+    }
 
 
 def _said(row: Attendance) -> Done:
@@ -126,7 +126,7 @@ def come(sent: Sent) -> Done:
     typed = sent.data["who"]
     comer = _picked(sent, sent.data["pick"], typed) if sent.data["pick"] else _meant(sent, typed)
     try:
-        return _said(_enter(sent, comer, sent.at, sent.act))
+        return _said(actions.sign_in(**_who(sent, comer), **sent.how))
     except Namesake as doubt:
         raise _same_name(doubt, sent.data["pick"] or comer.key) from doubt
     except (NoVote, AgeUnclear) as doubt:
@@ -144,7 +144,7 @@ def come_by_photo(sent: Sent) -> Done:
     found = codes(sent.data["photo"].read())
     if not found:
         raise Refusal(_("照片上没有看清二维码，请靠近一点再拍，或者输入卡号。"))
-    return _said(_enter(sent, _meant(sent, found[0]), sent.at, sent.act))
+    return _said(actions.sign_in(**_who(sent, _meant(sent, found[0])), **sent.how))
 
 
 def come_for_unit(sent: Sent) -> Done:
@@ -173,12 +173,16 @@ def sheet(sent: Sent) -> Done:
     A line is its own act, named by its words, so that a sheet sent again signs nobody in twice.
     """
     start = timezone.localtime(sent.state.starts_at or sent.now)
+    read = [(line.typed, _on_sheet(sent, line, start)) for line in arrivals.read(sent.data["sheet"])]
+    lines = [one for _typed, one in read if isinstance(one, Coming)]
+    seats = iter(actions.sign_in_sheet(number=sent.number, lines=lines, by=sent.by, now=sent.now))
     came, left = 0, []
-    for line in arrivals.read(sent.data["sheet"]):
-        try:
-            came += _on_sheet(sent, line, start)
-        except Refusal as no:
-            left.append((line.typed, str(no)))
+    for typed, one in read:
+        found = next(seats) if isinstance(one, Coming) else one
+        if isinstance(found, Attendance):
+            came += 1
+        elif isinstance(found, Namesake) or not isinstance(found, AlreadyThere):
+            left.append((typed, str(found)))
     said = ngettext("签到了 %(n)s 位。", "签到了 %(n)s 位。", came) % {"n": came}
     if left:
         why = "\n".join(_("%(line)s：%(why)s") % {"line": line, "why": why} for line, why in left)
@@ -186,19 +190,14 @@ def sheet(sent: Sent) -> Done:
     return Done(said)
 
 
-def _on_sheet(sent: Sent, line: Arrival, start: datetime) -> bool:
-    """Sign in who stands on a line, and out again if it says so; whether she was not there yet."""
-    at = arrivals.on(start, line.came) if line.came else min(start, sent.at)
-    act = uuid5(sent.meeting.uuid, f"{line.who} {line.door} {at:%H:%M}")
+def _on_sheet(sent: Sent, line: Arrival, start: datetime) -> Coming | Refusal:
+    """Who stands on a line, when she came and went; or why the line cannot be read."""
     try:
+        at = arrivals.on(start, line.came) if line.came else min(start, sent.at)
+        went = arrivals.on(start, line.went) if line.went else None
         found = comers(line.who, sent.meeting, sent.by, sent.now, door=line.door)
-        comer = _meant(sent, line.who, line.door) if found else Comer(line.who, "")  # she was there, known or not
-        seat, new = _enter(sent, comer, at, act).uuid, True
-    except Namesake:
-        raise
-    except AlreadyThere as there:
-        seat, new = there.seat.uuid, False
-    if line.went:
-        gone = arrivals.on(start, line.went)
-        actions.sign_out(number=sent.number, seat=seat, by=sent.by, now=sent.now, at=gone, act=uuid5(act, "went"))
-    return new
+        comer = _one_of(found, line.who) if found else Comer(line.who, "")  # she was there, known or not
+    except Refusal as refusal:
+        return refusal
+    act = uuid5(sent.meeting.uuid, f"{line.who} {line.door} {at:%H:%M}")
+    return Coming(**_who(sent, comer), at=at, went=went, act=act)

@@ -165,9 +165,9 @@ class Record:
         return list(self.meeting.attendance.select_related("office__group", "unit").order_by("pk"))
 
 
-def record(meeting: Meeting) -> Record:
-    """The record of a meeting."""
-    lines = lines_of(meeting.thread)
+def record(meeting: Meeting, lines: list[Line] | None = None) -> Record:
+    """The record of a meeting; `lines` are its entries, where the caller has them."""
+    lines = lines or lines_of(meeting.thread)
     held, said = room.fold(lines)
     return Record(meeting, lines, held, said)
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import judging, passing_on
@@ -137,12 +136,12 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
 def speakers(topics: Topics) -> Iterator[Recipient]:
     """Who spoke about the matters on an agenda, or said what stands there as a voice."""
     homes = {number: _home(number) for number in topics.numbers}
-    behind = Q(links__matter__thread__number__in=[home for home in homes.values() if home], links__undone_at=None)
-    alone = Q(thread__number__in=[number for number, home in homes.items() if not home])
-    rows = Voice.objects.exclude(state__in=Voice.GONE).select_related("thread", "speaker").order_by("pk")
-    for condition in (behind, alone):
-        for draft in passing_on.drafts(rows.filter(condition)):
-            yield Recipient(draft, passing_on.APP, follows_matter=condition is behind)
+    if matters := [home for home in homes.values() if home]:
+        behind = passing_on.STANDING.filter(links__matter__thread__number__in=matters, links__undone_at=None)
+        yield from (Recipient(draft, passing_on.APP, follows_matter=True) for draft in passing_on.drafts(behind))
+    if others := [number for number, home in homes.items() if not home]:
+        alone = passing_on.STANDING.filter(thread__number__in=others)
+        yield from (Recipient(draft, passing_on.APP) for draft in passing_on.drafts(alone))
 
 
 def _hand(transition: Transition, unit: Group, event: ResolutionInForce) -> None:
@@ -175,10 +174,11 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         links__undone_at=None,
         links__matter__thread__number=home,
     )
-    for voice in voices.select_related("thread").order_by("pk"):
-        with writing(by=Viewer(ref=event.by), now=event.at) as writer:
-            transition = take(writer, home)
-            state, number = transition.state, voice.thread.number
+    for place, voice in enumerate(voices.select_related("thread", "speaker").order_by("pk")):
+        if place:  # her voice before this one may have been judged
+            with writing(by=Viewer(ref=event.by), now=event.at) as writer:
+                transition = take(writer, home)
+        state, number = transition.state, voice.thread.number
         barred = voice.recorded_by == event.by or state.owners & set(event.groups)
         over = state.window_ends is None or event.at >= state.window_ends
         said = number in state.judged or state.speaker(number) in state.counted

@@ -40,7 +40,7 @@ NOT_TOLD = frozenset(
 
 BARE = frozenset({"opened", "settled", "recounted", "reopened"})  # what stands with these is the title, or a count
 ROOM = 80  # characters of what was written to a step
-_STANDING = (
+STANDING = (
     Voice.objects.exclude(state__in=Voice.GONE)
     .select_related("thread", "speaker")
     .only("place_path", "speaker_name", "speaker_phone", "thread__number", "speaker__id")
@@ -69,7 +69,7 @@ def drafts(voices: Iterable[Voice]) -> list[Draft]:
 
 def _behind(matter: int) -> list[Voice]:
     """The voices a matter stands on, with what `drafts` reads of them."""
-    return sorted(_STANDING.filter(links__matter_id=matter, links__undone_at=None), key=lambda voice: voice.pk)
+    return sorted(STANDING.filter(links__matter_id=matter, links__undone_at=None), key=lambda voice: voice.pk)
 
 
 def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:

@@ -8,15 +8,18 @@ from mulin.core.meetings.actions.conditions import classify, note_consent
 from mulin.core.meetings.actions.convening import Particulars
 from mulin.core.meetings.actions.correcting import correct_item, strike_item, strike_sign_in
 from mulin.core.meetings.actions.deciding import close, dispose
+from mulin.core.meetings.actions.door import AlreadyThere, Coming
 from mulin.core.meetings.actions.inviting import Entitled, answer_invitation, enlist, invite, publish_name, strike_off
 from mulin.core.meetings.actions.minutes import annotate, confirm_minutes, object_to_minutes, post_minutes
 from mulin.core.meetings.actions.posting import post_notice, send_material
 from mulin.core.meetings.actions.postponing import cancel
-from mulin.core.meetings.actions.signing import AlreadyThere, come_back, put_right, sign_in, sign_out
+from mulin.core.meetings.actions.signing import come_back, put_right, sign_in, sign_in_sheet, sign_out
 from mulin.core.meetings.actions.sitting import break_off, open_session, stand_aside, take_chair
+from mulin.core.meetings.actions.transition import keeping
 
 __all__ = [
     "AlreadyThere",
+    "Coming",
     "Entitled",
     "Particulars",
     "add_item",
@@ -33,6 +36,7 @@ __all__ = [
     "dispose",
     "enlist",
     "invite",
+    "keeping",
     "note_consent",
     "object_to_minutes",
     "open_meeting",
@@ -43,6 +47,7 @@ __all__ = [
     "put_right",
     "send_material",
     "sign_in",
+    "sign_in_sheet",
     "sign_out",
     "stand_aside",
     "strike_item",

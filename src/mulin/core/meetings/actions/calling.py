@@ -264,12 +264,15 @@ def call(
         if again:
             payload["ask_again"] = again
         held.move("called", payload)
+        had = meeting.convenor_id, meeting.facility_id, meeting.hours
         rooms.take(meeting, payload["room"], starts_at, hours=hours, now=now)
         eligibility.list_members(held)
         invite_committee(held)
-        Invitation.objects.filter(meeting=meeting, uuid__in=again).update(answer="")
+        if again:
+            Invitation.objects.filter(meeting=meeting, uuid__in=again).update(answer="")
         meeting.convenor = host
-        meeting.save(update_fields=["convenor", "facility", "hours"])
+        if (meeting.convenor_id, meeting.facility_id, meeting.hours) != had:
+            meeting.save(update_fields=["convenor", "facility", "hours"])
         about = tuple(item.about for item in held.state.items.values() if item.about)
         publish(MeetingCalled(number, meeting.place_path, starts_at, about, now))
     return meeting

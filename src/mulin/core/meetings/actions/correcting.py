@@ -23,7 +23,7 @@ LONGEST_REASON = 200
 
 def _untouched(held: Transition, order: int, *, dropping: bool) -> Item:
     """The item, as long as nothing was said on it. What a meeting is owed to is not dropped, only postponed."""
-    item, lines = item_of(held.state, order), held.writer.lines(held.meeting.thread)
+    item, lines = item_of(held.state, order), held.lines
     in_the_room = claims.claimed()
     taken_up = any(one.verb in in_the_room and one.payload.get("item") == order for one in lines)
     need(not taken_up, _("这个议题会上已经议起来了，不能再改。请在结果里写明。"))

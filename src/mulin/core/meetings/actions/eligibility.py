@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from datetime import date
 from typing import TYPE_CHECKING
 from uuid import UUID
 
-from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core.groups.models import Kind, Office
@@ -90,6 +89,8 @@ def list_members(held: Transition) -> None:
     for name, line in held.state.roll.items():
         if line.capacity in EX_OFFICIO and line.capacity != capacity and not held.state.sitting_seats:
             held.move("struck_off", {"listed": name})
+    if not members:
+        return
     there = Listed.objects.filter(meeting=held.meeting)
     known = {line.person_id for line in there}
     rows = [
@@ -122,12 +123,13 @@ def need_same_household(held: Transition, absent: Person | None, proxy: UUID) ->
     need(same and absent and absent.place.kind == PlaceKind.DOOR, _("只能由同一户的成年成员代为参加。"))
 
 
-def line_of(held: Transition, office: Office | None) -> Listed | None:
+def line_of(held: Transition, office: Office | None, roll: Iterable[Listed]) -> Listed | None:
     """The line of somebody who signs in by her office at a meeting to which office holders belong."""
     if office is None or (held.state.procedure or rules.PLAIN).eligible not in BY_OFFICE:
         return None
-    hers = Q(person=office.person_id) if office.person_id else Q(name=office.holder_name, capacity__in=EX_OFFICIO)
-    return Listed.objects.filter(hers, meeting=held.meeting).first()
+    if office.person_id:
+        return next((line for line in roll if line.person_id == office.person_id), None)
+    return next((line for line in roll if line.name == office.holder_name and line.capacity in EX_OFFICIO), None)
 
 
 def need_supervisor_in_chair(state: rules.Meeting, day: date) -> None:

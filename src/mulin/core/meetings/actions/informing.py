@@ -27,7 +27,7 @@ MOVED = "时间或地点改了，能不能来请再回个话。"
 def inform(meeting: Meeting, before: rules.Meeting, after: rules.Meeting, now: datetime) -> None:
     """Tell of what one action changed."""
     number, title = meeting.thread.number, brief(after.title)
-    if _when(before) != _when(after):  # nobody is to be rung up with a day that no longer holds
+    if before.starts_at and _when(before) != _when(after):  # nobody is to be rung up with a day that no longer holds
         _calls(number).filter(done_at=None).update(done_at=now, outcome=Notification.Outcome.LAPSED)
     if after.phase is Phase.NOTICED and (_when(before), _who(before)) != (_when(after), _who(after)):
         _call(meeting, before, after, now)

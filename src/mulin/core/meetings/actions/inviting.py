@@ -21,6 +21,7 @@ from mulin.core.meetings.queries.identity import resident
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_name
 from mulin.core.places.normal import name_key
+from mulin.core.places.permission import need_at
 from mulin.core.records.sealed import seal, shred
 from mulin.core.refusals import Refusal
 
@@ -143,15 +144,18 @@ def answer_invitation(
 ) -> Invitation:
     """Write down what was answered: comes, sends somebody, or declines; everybody reads it."""
     said = paragraphs(words, LONGEST_ANSWER)
-    own = gate.visible(Invitation.objects.filter(meeting__thread__number=number, uuid=invited), by, "answer")
-    with transition(number, by=by, now=now, key=key, need=not own.exists()) as held:  # a unit gives its own answer
-        if not held.again:
-            text, sealed = seal(said) if said else (None, None)
-            held.move("invitation_answered", {"invited": str(invited), "answer": answer, "words": sealed})
-            row = Invitation.objects.select_related("words").get(meeting=held.meeting, uuid=invited)
-            earlier, row.answer, row.words = row.words, answer, text
-            row.save(update_fields=["answer", "words"])
-            if earlier is not None:
-                held.move("redacted", {"sealed": [str(earlier.uuid)]})
-                shred(earlier, now=now)
-        return Invitation.objects.get(meeting=held.meeting, uuid=invited)
+    with transition(number, by=by, now=now, key=key, need=False) as held:
+        rows, path = Invitation.objects.filter(meeting=held.meeting, uuid=invited), held.meeting.place_path
+        if not by.can("meeting.call", path) and not gate.visible(rows, by, "answer").exists():  # a unit answers itself
+            need_at(by, "meeting.call", path)
+        if held.again:
+            return rows.get()
+        text, sealed = seal(said) if said else (None, None)
+        held.move("invitation_answered", {"invited": str(invited), "answer": answer, "words": sealed})
+        row = rows.get()
+        earlier, row.answer, row.words = row.words, answer, text
+        row.save(update_fields=["answer", "words"])
+        if earlier is not None:
+            held.move("redacted", {"sealed": [str(earlier.uuid)]})
+            shred(earlier, now=now)
+        return row

@@ -75,7 +75,7 @@ def _need_signatures(held: Transition, signed: set[str], refused: set[str]) -> N
         raise Refusal(_("还没有人签字，不能确认。请勾上在纪要上签了字的人。"))
     if not signed | refused <= held.state.attendees:
         raise Refusal(_("只有本人到了会的才能签字；请人代的、只来了没开成那一次的不算。"))
-    writers = {line.actor for line in held.writer.lines(held.meeting.thread) if line.verb == "minutes_posted"}
+    writers = {line.actor for line in held.lines if line.verb == "minutes_posted"}
     if signed <= own_seats(held.meeting, writers):
         raise Refusal(_("不能只有写纪要的人自己签字，还要请一位到会的人看过签字。"))
 

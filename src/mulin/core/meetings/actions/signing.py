@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import uuid
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from datetime import datetime
 from typing import Any
 
-from django.db.models import Q
+from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -14,26 +16,12 @@ from mulin.core.access.actions.wrong_person import note_moved
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions import eligibility
-from mulin.core.meetings.actions.transition import Transition, transition
-from mulin.core.meetings.models import Attendance, Capacity, Listed
+from mulin.core.meetings.actions.door import AlreadyThere, Coming, Door, Namesake, not_struck
+from mulin.core.meetings.actions.transition import Transition, token_of, transition
+from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
-from mulin.core.places.actions import clean_name
-from mulin.core.places.models import Kind
-from mulin.core.places.normal import name_key
-from mulin.core.records.days import local_day
+from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal
-
-
-class AlreadyThere(Refusal):
-    """Somebody is signed in already, perhaps by another recorder; `seat` is the row she has."""
-
-    def __init__(self, said: str, seat: Attendance) -> None:
-        super().__init__(said)
-        self.seat = seat
-
-
-class Namesake(AlreadyThere):
-    """Somebody of that name is there, and the register cannot tell whether it is she."""
 
 
 def sign_in(
@@ -66,136 +54,68 @@ def sign_in(
     AlreadyThere
         She is signed in and has not gone; her seat comes with it.
     """
-    came_at = at or now
+    one = Coming(
+        person=person,
+        office=office,
+        unit=unit,
+        listed=listed,
+        name=name,
+        capacity=capacity,
+        of_age=of_age,
+        another=another,
+        at=at,
+        act=act,
+    )
     with transition(number, by=by, now=now, key=key, act=act) as held:
-        line = _line(held, listed, person)
-        if line is None and not (office or unit or another):
-            line = _line_by_name(held, person, name)
-        who = person or (office.person if office else None) or (line.person if line else None)
-        shown = clean_name(office.holder_name if office else who.name if who else line.name if line else name, 120)
-        sits_as = capacity or (line.capacity if line else _usual(office, unit))
-        if sits_as not in Capacity.values or (sits_as == Capacity.OFFICE) != (office is not None):
-            raise Refusal(_("请选以什么身份来；任职的人请选职务。"))
-        if office is not None and not _held_on(office, came_at):
-            raise Refusal(_("%(name)s 那天不担任这个职务。") % {"name": shown})
-        line = line or eligibility.line_of(held, office)
-        before = _before(held, who, office, line, Q(name=shown, person=None, office=None, unit=unit))
-        if held.again:
-            return before or _not_struck(held.meeting.attendance.filter(name=shown).order_by("pk").last())
-        if before is not None:
-            return _again(held, before, shown, came_at)
-        if not another:
-            _refuse_namesake(held, who, line, shown)
-        eligibility.admit(held, who, sits_as, of_age=of_age or line is not None)
-        if proxy:
-            eligibility.need_same_household(held, who, proxy)
-        seat = act or uuid.uuid4()
-        held.move(
-            "signed_in",
-            {
-                "seat": str(seat),
-                "capacity": sits_as,
-                "office": str(office.uuid) if office else "",
-                "unit": str(unit.uuid) if unit else "",
-                "came_at": came_at.isoformat(),
-                "listed": str(line.uuid) if line else "",
-                "with_seat": _same_door(held, who),
-                "proxy": str(proxy) if proxy else "",
-            },
-        )
-        row = Attendance(
-            uuid=seat,
-            meeting=held.meeting,
-            person=who,
-            office=office,
-            unit=unit,
-            name=shown,
-            capacity=sits_as,
-            came_at=came_at,
-            left_at=held.state.seats[str(seat)].left_at,
-        )
-        row.save()
+        door = Door(held, [one])
+        row = door.enter(one, again=held.again, proxy=proxy)
+        door.save()
         return row
 
 
-def _not_struck(row: Attendance | None) -> Attendance:
-    """A device may send an act again after the sign-in was removed."""
-    if row is None:
-        raise Refusal(_("这个签到记错了，已经去掉。"))
-    return row
+def sign_in_sheet(*, number: str, lines: Sequence[Coming], by: Viewer, now: datetime) -> list[Attendance | Refusal]:
+    """Sign in everybody on a sheet, and out again where it says so; gives for each line its seat or its refusal.
+
+    A refused line does not hold up the others. A line whose `act` was done before changes nothing.
+    """
+    with transition(number, by=by, now=now) as held:
+        door, before = Door(held, lines), held.state
+        found = [_from_sheet(door, one) for one in lines]
+        door.save()
+        held.again = held.state is before  # nothing new: the meeting has not changed
+        return found
 
 
-def _usual(office: Office | None, unit: Group | None) -> str:
-    return Capacity.OFFICE if office else Capacity.UNIT if unit else Capacity.RESIDENT
+def _from_sheet(door: Door, one: Coming) -> Attendance | Refusal:
+    found: Attendance | Refusal
+    try:
+        with _once(door.held, one.act) as again:
+            found = row = door.enter(one, again=again)
+    except AlreadyThere as there:
+        if isinstance(there, Namesake):
+            return there
+        found, row = there, there.seat
+    except Refusal as refusal:
+        return refusal
+    if one.went:
+        try:
+            with _once(door.held, uuid.uuid5(one.act, "went") if one.act else None) as again:
+                if not again:
+                    door.move(row, "signed_out", left_at=one.went.isoformat())
+        except Refusal as refusal:
+            return refusal
+    return found
 
 
-def _line(held: Transition, listed: uuid.UUID | None, person: Person | None) -> Listed | None:
-    """Her line in the list of those entitled, if there is one."""
-    if listed is None and (person is None or not held.state.roll):
-        return None
-    rows = Listed.objects.filter(meeting=held.meeting).select_related("person")
-    line = rows.filter(uuid=listed).first() if listed else rows.filter(person=person).first()
-    if line is None and listed:
-        raise Refusal(_("名单上没有这一位。"))
-    return line
-
-
-def _line_by_name(held: Transition, person: Person | None, name: str) -> Listed | None:
-    """The only line of her name, where she or the line is just a name."""
-    rows = list(held.meeting.roll.filter(name=person.name if person else name.strip())) if held.state.roll else []
-    if len(rows) != 1 or (person and rows[0].person_id):
-        return None
-    taken = any(seat.listed == str(rows[0].uuid) for seat in held.state.sitting_seats.values())
-    return None if taken and person else rows[0]
-
-
-def _refuse_namesake(held: Transition, who: Person | None, line: Listed | None, name: str) -> None:
-    """One person is one seat, also where she came once by name, office or unit and once as a resident."""
-    for row in held.meeting.attendance.filter(name__startswith=name[:1], left_at=None):
-        apart = (who and row.person_id) or (line and held.state.seats[str(row.uuid)].listed)
-        if not apart and name_key(row.name) == name_key(name):
-            said = _(
-                "已经有一位%(name)s签到了（%(capacity)s）。是同一位就不用再签；身份记错了，先在“签错了”里去掉再签。"
-            )
-            raise Namesake(said % {"name": name, "capacity": row.get_capacity_display()}, row)
-
-
-def _before(
-    held: Transition, who: Person | None, office: Office | None, line: Listed | None, called: Q
-) -> Attendance | None:
-    """The seat she had in this sitting; whoever is just a name is the one who is `called` so."""
-    sitting, seats = held.state.sitting_seats, Attendance.objects.filter(meeting=held.meeting)
-    found = list(seats.filter(person=who)) if who else []
-    if office is not None:
-        found += seats.filter(office=office)
-    for seat in (uuid.UUID(name) for name, one in sitting.items() if line and one.listed == str(line.uuid)):
-        found += seats.filter(uuid=seat)
-    if not (who or office or line):
-        found = list(seats.filter(called))
-    return max((row for row in found if str(row.uuid) in sitting), key=lambda row: row.pk, default=None)
-
-
-def _again(held: Transition, row: Attendance, name: str, at: datetime) -> Attendance:
-    if row.left_at is None:
-        said = (
-            _("%(name)s 已经签到了。")
-            if row.person_id or row.office_id
-            else _("%(name)s 已经签到了；是另一位同名的，请在名字后面写上门牌。")
-        )
-        raise AlreadyThere(said % {"name": name}, row)
-    held.move("came_back", {"seat": str(row.uuid), "at": at.isoformat()})
-    row.refresh_from_db()
-    return row
-
-
-def _same_door(held: Transition, who: Person | None) -> str:
-    """Where each household has one vote: the seat of who came first from the same door."""
-    procedure = held.state.procedure
-    if who is None or procedure is None or procedure.eligible != "households" or who.place.kind != Kind.DOOR:
-        return ""
-    rows = Attendance.objects.filter(meeting=held.meeting, person__place=who.place, uuid__in=held.state.sitting_seats)
-    first = rows.order_by("pk").values_list("uuid", flat=True).first()
-    return str(first) if first else ""
+@contextmanager
+def _once(held: Transition, act: uuid.UUID | None) -> Iterator[bool]:
+    """Whether the act was done before; one that is refused may be sent again."""
+    if act is None:
+        yield False
+        return
+    with transaction.atomic():
+        yield idempotency.claim(token_of(act), now=held.writer.now) is not None
+        idempotency.settle(token_of(act), held.meeting.thread.number)
 
 
 def put_right(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: datetime) -> Attendance:
@@ -218,17 +138,12 @@ def put_right(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: 
     return row
 
 
-def _held_on(office: Office, at: datetime) -> bool:
-    day = local_day(at)
-    return office.starts_on <= day and (office.ends_on is None or day <= office.ends_on)
-
-
 def _moved(number: str, verb: str, seat: uuid.UUID, by: Viewer, now: datetime, **token: Any) -> Attendance:
     fact = token.pop("fact")
     with transition(number, by=by, now=now, **token) as held:
         if not held.again:
             held.move(verb, {"seat": str(seat), **fact})
-        return _not_struck(held.meeting.attendance.filter(uuid=seat).first())
+        return not_struck(held.meeting.attendance.filter(uuid=seat).first())
 
 
 def sign_out(

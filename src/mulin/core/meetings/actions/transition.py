@@ -5,7 +5,8 @@ from __future__ import annotations
 import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from contextvars import ContextVar
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
@@ -25,20 +26,74 @@ from mulin.core.records.writing import Line, Writer, writing
 
 @dataclass
 class Transition:
-    """A meeting held by the running transaction, and its state; `again` when the form's token was used before."""
+    """A meeting held by the running transaction, and its state; `again` when the form's token was used before.
+
+    `lines` are the entries that were folded, and those written since.
+    """
 
     writer: Writer
     meeting: Meeting
     state: rules.Meeting
     again: bool = False
+    lines: list[Line] = field(default_factory=list)
 
     def move(self, verb: str, payload: dict[str, Any]) -> rules.Meeting:
         """Take one step."""
         before, said = self.state, Line(verb, self.writer.by.ref, "", self.writer.now, payload)
         self.state = rules.step(before, said)
-        self.writer.entry(self.meeting.thread, verb, payload)
+        self.write(verb, payload)
         project_rows(self.meeting, before, self.state)
         return self.state
+
+    def write(self, verb: str, payload: dict[str, Any]) -> None:
+        """Add an entry that the rules have allowed."""
+        self.lines.append(self.writer.entry(self.meeting.thread, verb, payload))
+
+
+@dataclass
+class _Kept:
+    """What the last action inside `keeping` left for the next; `stored` of its lines were written before."""
+
+    number: str
+    stored: int
+    last: Transition | None = None
+
+    def hand_on(self, writer: Writer) -> Transition | None:
+        """None while that action is still running, and when the entries are no longer those it knew."""
+        last, self.last = self.last, None
+        if last is None or last.lines[self.stored :] != _pending(writer, last.meeting):
+            return None
+        return Transition(writer, last.meeting, last.state, lines=last.lines)
+
+
+_kept: ContextVar[_Kept | None] = ContextVar("mulin_kept_meeting", default=None)
+
+
+def _pending(writer: Writer, meeting: Meeting) -> list[Line]:
+    return [line for thread, line in writer.pending if thread.pk == meeting.thread_id]
+
+
+def _kept_as(number: str) -> _Kept | None:
+    kept = _kept.get()
+    return kept if kept is not None and kept.number == number else None
+
+
+def _take(writer: Writer, number: str) -> Transition:
+    kept = _kept_as(number)
+    if kept is not None and (held := kept.hand_on(writer)) is not None:
+        return held
+    meeting = locked(Meeting, "thread", "convenor", "place", thread__number=number)
+    if meeting is None:
+        raise Http404
+    lines = writer.lines(meeting.thread)
+    state = rules.fold(lines)
+    assert state is not None  # noqa: S101  the row exists only behind its first entry
+    return Transition(writer, meeting, state, lines=lines)
+
+
+def token_of(act: uuid.UUID) -> str:
+    """The token under which an act is done once."""
+    return f"act:{act}"
 
 
 def begin(writer: Writer, thread: Thread, payload: dict[str, Any]) -> rules.Meeting:
@@ -57,19 +112,34 @@ def transition(
     `act` names an act that a device may send again, as `key` names a form.
     Without `need` the caller has asked the gate.
     """
-    token = f"act:{act}" if act else key
-    with writing(by=by, now=now) as writer:
-        meeting = locked(Meeting, "thread", "convenor", "place", thread__number=number)
-        if meeting is None:
-            raise Http404
+    token, kept = token_of(act) if act else key, _kept_as(number)
+    with writing(by=by, now=now, savepoint=kept is None) as writer:
+        held = _take(writer, number)
         if need:
-            need_at(by, "meeting.call", meeting.place_path)
-        again = idempotency.claim(token, now=now) is not None
-        state = rules.fold(writer.lines(meeting.thread))
-        assert state is not None  # noqa: S101  the row exists only behind its first entry
-        held = Transition(writer, meeting, state, again)
+            need_at(by, "meeting.call", held.meeting.place_path)
+        held.again, before = idempotency.claim(token, now=now) is not None, held.state
         yield held
-        if not again:
-            project(writer, meeting, held.state)
-            inform(meeting, state, held.state, now)
+        if not held.again:
+            project(writer, held.meeting, held.state)
+            inform(held.meeting, before, held.state, now)
             idempotency.settle(token, number)
+    if kept is not None:
+        kept.last = held
+
+
+@contextmanager
+def keeping(number: str, *, by: Viewer, now: datetime) -> Iterator[Transition]:
+    """Run several actions on one meeting, all or none. It is locked and folded once, not for each of them.
+
+    A refusal must be caught outside the block. Gives the meeting as it stands at the beginning, for reading.
+    """
+    outer = _kept_as(number)
+    with writing(by=by, now=now, savepoint=outer is None) as writer:
+        held = _take(writer, number)
+        need_at(by, "meeting.call", held.meeting.place_path)
+        kept = outer or _Kept(number, len(held.lines) - len(_pending(writer, held.meeting)))
+        kept.last, token = held, _kept.set(kept)
+        try:
+            yield held
+        finally:
+            _kept.reset(token)

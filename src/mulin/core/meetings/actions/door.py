@@ -1,0 +1,219 @@
+"""Seating people at a meeting. One person or a whole sheet is read in two queries and written in one."""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.db.models import Q
+from django.db.models.functions import Left
+from django.utils.translation import gettext as _
+
+from mulin.core.groups.models import Group, Office
+from mulin.core.meetings.actions import eligibility
+from mulin.core.meetings.actions.transition import Transition
+from mulin.core.meetings.models import Attendance, Capacity, Listed
+from mulin.core.people.models import Person
+from mulin.core.places.actions import clean_name
+from mulin.core.places.models import Kind
+from mulin.core.places.normal import joined_name, name_key
+from mulin.core.records.days import local_day
+from mulin.core.refusals import Refusal
+
+
+class AlreadyThere(Refusal):
+    """Somebody is signed in already, perhaps by another recorder; `seat` is the row she has."""
+
+    def __init__(self, said: str, seat: Attendance) -> None:
+        super().__init__(said)
+        self.seat = seat
+
+
+class Namesake(AlreadyThere):
+    """Somebody of that name is there, and the register cannot tell whether it is she."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Coming:
+    """A line of a sign-in sheet; `sign_in` explains the fields. `went` is when she left, where the sheet says so."""
+
+    person: Person | None = None
+    office: Office | None = None
+    unit: Group | None = None
+    listed: uuid.UUID | None = None
+    name: str = ""
+    capacity: str = ""
+    of_age: bool = False
+    another: bool = False
+    at: datetime | None = None
+    went: datetime | None = None
+    act: uuid.UUID | None = None
+
+
+def not_struck(row: Attendance | None) -> Attendance:
+    """A device may send an act again after the sign-in was removed."""
+    if row is None:
+        raise Refusal(_("这个签到记错了，已经去掉。"))
+    return row
+
+
+class Door:
+    """The lines of the list and the seats that could be those of some comers. New seats are stored by `save`."""
+
+    def __init__(self, held: Transition, comers: Sequence[Coming]) -> None:
+        self.held = held
+        self.by_household = held.state.procedure is not None and held.state.procedure.eligible == "households"
+        offices = [one.office for one in comers if one.office]
+        people = {one.person for one in comers if one.person} | {one.person for one in offices if one.person}
+        names = {one.name.strip() for one in comers} | {one.name for one in people}
+        names |= {one.holder_name for one in offices}
+        self.roll: list[Listed] = []
+        if held.state.roll:
+            theirs = Q(uuid__in=[one.listed for one in comers if one.listed]) | Q(person__in=people) | Q(name__in=names)
+            self.roll = list(held.meeting.roll.filter(theirs).select_related("person").order_by("pk"))
+        people |= {line.person for line in self.roll if line.person}
+        names |= {one.name for one in people} | {line.name for line in self.roll}
+        self.seats = self._seats(people, offices, names) if held.state.seats else []
+
+    def _seats(self, people: set[Person], offices: list[Office], names: set[str]) -> list[Attendance]:
+        lines = {str(line.uuid) for line in self.roll}
+        listed = [name for name, seat in self.held.state.seats.items() if seat.listed in lines]
+        first = {joined_name(name)[:1] for name in names}
+        initials = {either for one in first for either in (one, one.swapcase())}
+        theirs = Q(person__in=people) | Q(office__in=offices) | Q(uuid__in=listed) | Q(initial__in=initials)
+        rows = self.held.meeting.attendance.alias(initial=Left("name", 1)).order_by("pk")
+        if self.by_household:
+            theirs |= Q(person__place__in={one.place_id for one in people})
+            rows = rows.select_related("person")
+        return list(rows.filter(theirs))
+
+    def save(self) -> None:
+        """Store the new seats."""
+        Attendance.objects.bulk_create([row for row in self.seats if row.pk is None])
+
+    def enter(self, one: Coming, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
+        """Her seat: a new one, the one she comes back to, or with `again` the one that this act gave her before."""
+        held, office, unit, came_at = self.held, one.office, one.unit, one.at or self.held.writer.now
+        line = self._line(one)
+        who = one.person or (office.person if office else None) or (line.person if line else None)
+        shown = clean_name(office.holder_name if office else who.name if who else line.name if line else one.name, 120)
+        sits_as = one.capacity or (line.capacity if line else _usual(office, unit))
+        if sits_as not in Capacity.values or (sits_as == Capacity.OFFICE) != (office is not None):
+            raise Refusal(_("请选以什么身份来；任职的人请选职务。"))
+        if office is not None and not _held_on(office, came_at):
+            raise Refusal(_("%(name)s 那天不担任这个职务。") % {"name": shown})
+        line = line or eligibility.line_of(held, office, self.roll)
+        before = self._before(one, who, line, shown)
+        if again:
+            return before or not_struck(next((row for row in reversed(self.seats) if row.name == shown), None))
+        if before is not None:
+            return self._back(before, shown, came_at)
+        if not one.another:
+            self._refuse_namesake(who, line, shown)
+        eligibility.admit(held, who, sits_as, of_age=one.of_age or line is not None)
+        if proxy:
+            eligibility.need_same_household(held, who, proxy)
+        row = Attendance(
+            uuid=one.act or uuid.uuid4(),
+            meeting=held.meeting,
+            person=who,
+            office=office,
+            unit=unit,
+            name=shown,
+            capacity=sits_as,
+            came_at=came_at,
+        )
+        self.move(
+            row,
+            "signed_in",
+            capacity=sits_as,
+            office=str(office.uuid) if office else "",
+            unit=str(unit.uuid) if unit else "",
+            came_at=came_at.isoformat(),
+            listed=str(line.uuid) if line else "",
+            with_seat=self._same_door(who),
+            proxy=str(proxy) if proxy else "",
+        )
+        self.seats.append(row)
+        return row
+
+    def move(self, row: Attendance, verb: str, **fact: str) -> None:
+        """Take one step about a seat, which may not be stored yet."""
+        row.left_at = self.held.move(verb, {"seat": str(row.uuid), **fact}).seats[str(row.uuid)].left_at
+
+    def _line(self, one: Coming) -> Listed | None:
+        """Her line in the list of those entitled, if there is one."""
+        if one.listed:
+            line = next((line for line in self.roll if str(line.uuid) == str(one.listed)), None)
+            if line is None:
+                raise Refusal(_("名单上没有这一位。"))
+            return line
+        line = next((line for line in self.roll if one.person and line.person_id == one.person.pk), None)
+        return line if line or one.office or one.unit or one.another else self._line_by_name(one.person, one.name)
+
+    def _line_by_name(self, person: Person | None, name: str) -> Listed | None:
+        """The only line of her name, where she or the line is just a name."""
+        rows = [line for line in self.roll if line.name == (person.name if person else name.strip())]
+        if len(rows) != 1 or (person and rows[0].person_id):
+            return None
+        taken = any(seat.listed == str(rows[0].uuid) for seat in self.held.state.sitting_seats.values())
+        return None if taken and person else rows[0]
+
+    def _refuse_namesake(self, who: Person | None, line: Listed | None, name: str) -> None:
+        """One person is one seat, also where she came once by name, office or unit and once as a resident."""
+        key = name_key(name)
+        for row in self.seats:
+            apart = (who and row.person_id) or (line and self.held.state.seats[str(row.uuid)].listed)
+            if row.left_at is None and not apart and name_key(row.name) == key:
+                said = _(
+                    "已经有一位%(name)s签到了（%(capacity)s）。是同一位就不用再签；身份记错了，先在“签错了”里去掉再签。"
+                )
+                raise Namesake(said % {"name": name, "capacity": row.get_capacity_display()}, row)
+
+    def _before(self, one: Coming, who: Person | None, line: Listed | None, name: str) -> Attendance | None:
+        """The seat she had in this sitting; whoever is just a name is the one who is called so."""
+        state = self.held.state
+
+        def hers(row: Attendance) -> bool:
+            if not (who or one.office or line):
+                unit = one.unit.pk if one.unit else None
+                return (row.name, row.person_id, row.office_id, row.unit_id) == (name, None, None, unit)
+            return bool(
+                (who and row.person_id == who.pk)
+                or (one.office and row.office_id == one.office.pk)
+                or (line and state.seats[str(row.uuid)].listed == str(line.uuid))
+            )
+
+        return next((row for row in reversed(self.seats) if hers(row) and self._in_this_sitting(row)), None)
+
+    def _in_this_sitting(self, row: Attendance) -> bool:
+        return self.held.state.seats[str(row.uuid)].sitting == self.held.state.sitting
+
+    def _back(self, row: Attendance, name: str, at: datetime) -> Attendance:
+        if row.left_at is None:
+            said = (
+                _("%(name)s 已经签到了。")
+                if row.person_id or row.office_id
+                else _("%(name)s 已经签到了；是另一位同名的，请在名字后面写上门牌。")
+            )
+            raise AlreadyThere(said % {"name": name}, row)
+        self.move(row, "came_back", at=at.isoformat())
+        return row
+
+    def _same_door(self, who: Person | None) -> str:
+        """Where each household has one vote: the seat of who came first from the same door."""
+        if who is None or not self.by_household or who.place.kind != Kind.DOOR:
+            return ""
+        same = (row for row in self.seats if row.person and row.person.place_id == who.place_id)
+        return next((str(row.uuid) for row in same if self._in_this_sitting(row)), "")
+
+
+def _usual(office: Office | None, unit: Group | None) -> str:
+    return Capacity.OFFICE if office else Capacity.UNIT if unit else Capacity.RESIDENT
+
+
+def _held_on(office: Office, at: datetime) -> bool:
+    day = local_day(at)
+    return office.starts_on <= day and (office.ends_on is None or day <= office.ends_on)
