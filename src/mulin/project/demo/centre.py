@@ -12,6 +12,7 @@ from datetime import datetime, timedelta
 from mulin.apps.deliberation import actions as room
 from mulin.core.groups.queries import officers
 from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.actions import Coming
 from mulin.core.meetings.rules import Count
 from mulin.core.records.days import local_day, midnight
 from mulin.project.demo.gathering import NEXT_MORNING, WALL, Gathering, evening, neighbours
@@ -48,13 +49,11 @@ def _talk(stage: Stage) -> Iterator[datetime]:
     members = neighbours(stage, XZ, 14, "members talk")
     yield (now := talk.begins - timedelta(days=3, hours=1))
     talk.opened("party_talk", "党员恳谈会：听见了什么，带来说", now, OFFICE)
-    talk.takes_up([number_of(STORY)], "hear", now)
-    talk.hangs("香樟家园党员活动室", "这一个月您在楼里听见了什么，请原样带来。讲不完的，写在纸上。", now)
+    with talk.kept(now):
+        talk.takes_up([number_of(STORY)], "hear", now)
+        talk.hangs("香樟家园党员活动室", "这一个月您在楼里听见了什么，请原样带来。讲不完的，写在纸上。", now)
     yield (now := talk.begins - timedelta(minutes=6))
-    seats = [
-        meetings.sign_in(number=talk.number, person=person, capacity="party", by=talk.by, now=now).uuid
-        for person in members
-    ]
+    seats = talk.sheet([Coming(person=person, capacity="party") for person in members], now)
     yield (now := talk.begins)
     talk.begins_now(now)
     yield (now := now + timedelta(minutes=7))
@@ -63,11 +62,12 @@ def _talk(stage: Stage) -> Iterator[datetime]:
         yield (now := now + timedelta(minutes=5))
         talk.says(seat, side, gist, now)
     yield (now := now + timedelta(minutes=15))
-    talk.settles(1, "这里定不了。连原话一起，明天送到街道。", now)
-    talk.ends(now + timedelta(minutes=1))
+    with talk.kept(now):
+        talk.settles(1, "这里定不了。连原话一起，明天送到街道。", now)
+        talk.ends(now + timedelta(minutes=1))
     yield (now := talk.begins + NEXT_MORNING)
     talk.written_up(now)
-    stage.done += len(seats) + 1
+    stage.done += 1
 
 
 def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
@@ -77,33 +77,36 @@ def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
     yield (now := council.begins - timedelta(days=5))
     council.opened("party_council", "党员议事会：五个村的章，能不能进一个门", now, OFFICE)
     number = council.number
-    council.takes_up([number_of(STORY)], "decide", now)
-    council.lists(members, "party", now)
-    leaders = list(officers(stage.cast.groups[OFFICE], local_day(now)))
-    asked = [meetings.invite(number=number, office=office, by=by, now=now) for office in leaders]
-    council.hangs("香樟家园党员活动室", "能定这件事的人都请到了，一个一个写着名字。今晚要有一个结果。", now)
+    with council.kept(now):
+        council.takes_up([number_of(STORY)], "decide", now)
+        council.lists(members, "party", now)
+        leaders = list(officers(stage.cast.groups[OFFICE], local_day(now)))
+        asked = [meetings.invite(number=number, office=office, by=by, now=now) for office in leaders]
+        council.hangs("香樟家园党员活动室", "能定这件事的人都请到了，一个一个写着名字。今晚要有一个结果。", now)
     yield (now := council.begins - timedelta(days=1))
-    for row in asked:
-        meetings.answer_invitation(number=number, invited=row.uuid, answer="comes", by=by, now=now)
+    with council.kept(now):
+        for row in asked:
+            meetings.answer_invitation(number=number, invited=row.uuid, answer="comes", by=by, now=now)
     yield (now := council.begins - timedelta(minutes=8))
-    seats = [meetings.sign_in(number=number, person=person, by=by, now=now).uuid for person in members[:CAME]]
-    for office in leaders:
-        chair = meetings.sign_in(number=number, office=office, by=by, now=now)
-    meetings.take_chair(number=number, seat=chair.uuid, by=by, now=now)
+    lines = [*(Coming(person=person) for person in members[:CAME]), *(Coming(office=office) for office in leaders)]
+    seats = council.sheet(lines, now)
+    meetings.take_chair(number=number, seat=seats[-1], by=by, now=now)
     yield (now := council.begins)
     council.begins_now(now)
     yield (now := now + timedelta(minutes=10))
-    motion = room.move(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
-    room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
+    with council.kept(now):
+        motion = room.move(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
+        room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
     for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
         yield (now := now + timedelta(minutes=6))
         council.says(seat, side, gist, now)
     yield (now := now + timedelta(minutes=8))
-    room.close_debate(number=number, motion=motion, by=by, now=now)
-    room.count(number=number, motion=motion, counts=[Count("hand", 19, 1, 1)], by=by, now=now)
-    council.settles(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
-    council.ends(now + timedelta(minutes=2))
-    stage.done += 2 * len(leaders) + len(seats) + 5
+    with council.kept(now):
+        room.close_debate(number=number, motion=motion, by=by, now=now)
+        room.count(number=number, motion=motion, counts=[Count("hand", 19, 1, 1)], by=by, now=now)
+        council.settles(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
+        council.ends(now + timedelta(minutes=2))
+    stage.done += 2 * len(leaders) + 5
     yield (now := midnight(day_of(stage.today, POSTED)) + timedelta(hours=10))
     resolved = room.resolve(number=number, motion=motion, by=by, now=now)
     resolution = resolved.thread.number

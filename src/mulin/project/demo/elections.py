@@ -15,9 +15,10 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.queries.electorate import adults
 from mulin.core.people.models import Person
 from mulin.core.records.days import local_day, midnight
+from mulin.core.records.writing import writing
 from mulin.engines import tally
 from mulin.project.demo import names
-from mulin.project.demo.gathering import WALL
+from mulin.project.demo.gathering import WALL, Gathering
 from mulin.project.demo.telling import Stage
 
 VILLAGE, COMMUNITY = "ZW", "GH"
@@ -165,7 +166,8 @@ def in_the_village(stage: Stage) -> Iterator[datetime]:
     voters.enrol(people=[forgotten], ground="away", now=now, **how)
     hang("rulings", "list")
     yield (now := starts_at - timedelta(days=6))
-    _nominate(stage, row, people, IN_THE_VILLAGE, {**how, "now": now})
+    with writing(by=by, now=now):
+        _nominate(stage, row, people, IN_THE_VILLAGE, {**how, "now": now})
     parts = [one for one, _title in register.parts(of(row))]
     for name, served in (("文化礼堂投票站", []), ("晒场投票站", parts[-4:-2]), ("桥头投票站", parts[-2:])):
         boxes.add_box(name=name, mobile=False, places=served, now=now, **how)
@@ -203,13 +205,13 @@ def today(stage: Stage, now: datetime) -> None:
         now=now,
     )
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": now}
-    _nominate(stage, row, people, IN_THE_HALL, how)
-    for kind, days in (("day", 30), ("list", 21), ("candidates", 5), ("voting", 3)):
-        opening.hang(kind=kind, on=stage.today - timedelta(days=days), where=WALL, **how)
+    with writing(by=by, now=now):
+        _nominate(stage, row, people, IN_THE_HALL, how)
+        for kind, days in (("day", 30), ("list", 21), ("candidates", 5), ("voting", 3)):
+            opening.hang(kind=kind, on=stage.today - timedelta(days=days), where=WALL, **how)
     if row.meeting:
         how["number"] = row.meeting.thread.number
         meetings.post_notice(posted_at=now - timedelta(days=5), where=WALL, **how)
-        for line in list(row.meeting.roll.order_by("capacity", "pk"))[:-LATE]:
-            meetings.sign_in(listed=line.uuid, **how)
-            stage.done += 1
+        lines = [meetings.Coming(listed=one.uuid) for one in row.meeting.roll.order_by("capacity", "pk")][:-LATE]
+        Gathering(stage, COMMUNITY, row.starts_at, how["number"]).sheet(lines, now)
     stage.done += 6

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterable, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from uuid import UUID
@@ -14,12 +15,12 @@ from mulin.apps.deliberation.queries.meeting import record
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import officers
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions import Entitled
-from mulin.core.meetings.models import Invitation, Meeting
+from mulin.core.meetings.actions import Coming, Entitled
+from mulin.core.meetings.actions.transition import Transition
+from mulin.core.meetings.models import Attendance, Invitation
 from mulin.core.people.models import Person
 from mulin.core.records.days import local_day, midnight
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import writing
 from mulin.project.demo.cast import name_of
 from mulin.project.demo.pictures import photo
 from mulin.project.demo.schedule import day_of
@@ -37,18 +38,18 @@ def evening(stage: Stage, day: int) -> datetime:
 
 def neighbours(stage: Stage, community: str, many: int, key: str) -> list[Person]:
     """So many grown-ups of a community, the same ones each time."""
-    this = stage.today.year
+    this, within = stage.today.year, f"{community} "
     known = [
         person
         for (home, _name), person in stage.people.items()
-        if home.partition(" ")[0] == community and person.birth_year and person.birth_year < this - 20
+        if (home == community or home.startswith(within)) and person.birth_year and person.birth_year < this - 20
     ]
     return random.Random(key).sample(known, min(many, len(known)))  # noqa: S311
 
 
 @dataclass
 class Gathering:
-    """One meeting; `by` keeps its record. Every act is said at the moment it is given."""
+    """One meeting; `by` keeps its record. An act is written down `now`, and happened then or `at`."""
 
     stage: Stage
     community: str
@@ -63,6 +64,10 @@ class Gathering:
 
     def _did(self, acts: int = 1) -> None:
         self.stage.done += acts
+
+    def kept(self, now: datetime) -> AbstractContextManager[Transition]:
+        """What is done inside is written down in one go."""
+        return meetings.keeping(self.number, by=self.by, now=now)
 
     def opened(self, procedure: str, title: str, now: datetime, convenor: str = "") -> None:
         """It has a number; the committee convenes it, or whoever is named."""
@@ -99,52 +104,65 @@ class Gathering:
             self.asked.append((row, comes))
             self._did()
 
-    def hangs(self, where: str, words: str, now: datetime, shown: str = "") -> None:
-        """Time and room are set, and the notice hangs; `shown` is what a photo of it shows."""
+    def hangs(self, where: str, words: str, now: datetime, shown: str = "", since: datetime | None = None) -> None:
+        """Time and room are set, and the notice hangs, now or `since`; `shown` is what a photo of it shows."""
         meetings.call(number=self.number, starts_at=self.begins, room=where, notice=words, by=self.by, now=now)
         seen = photo(shown, self.number) if shown else None
-        meetings.post_notice(number=self.number, posted_at=now, where=WALL, photo=seen, by=self.by, now=now)
+        meetings.post_notice(number=self.number, posted_at=since or now, where=WALL, photo=seen, by=self.by, now=now)
         self._did(2)
 
     def answered(self, now: datetime) -> None:
         """Those with power say whether they send somebody."""
-        for row, comes in self.asked:
-            answer = "sends" if comes else "declines"
-            meetings.answer_invitation(number=self.number, invited=row.uuid, answer=answer, by=self.by, now=now)
-            self._did()
+        with self.kept(now):
+            for row, comes in self.asked:
+                answer = "sends" if comes else "declines"
+                meetings.answer_invitation(number=self.number, invited=row.uuid, answer=answer, by=self.by, now=now)
+        self._did(len(self.asked))
 
-    def come_in(self, people: Iterable[Person], now: datetime) -> list[UUID]:
-        """People sign in, with them whom the units sent and the chair of the committee; gives the people's seats."""
-        with writing(by=self.by, now=now):  # all from one sheet of paper
-            return self._from_the_sheet(people, now)
-
-    def _from_the_sheet(self, people: Iterable[Person], now: datetime) -> list[UUID]:
-        number, by = self.number, self.by
-        seats = [meetings.sign_in(number=number, person=person, by=by, now=now).uuid for person in people]
-        for row, comes in self.asked:
-            if comes and row.unit is not None:
-                meetings.sign_in(number=number, unit=row.unit, name=name_of(row.unit.key), another=True, by=by, now=now)
-        committee = self.stage.cast.groups[f"{self.community}:committee"]
-        for office in officers(committee, local_day(now)):
-            chair = meetings.sign_in(number=number, office=office, another=True, by=by, now=now)
-            meetings.take_chair(number=number, seat=chair.uuid, by=by, now=now)
-        self._did(len(seats) + len(self.asked) + 2)
+    def sheet(self, lines: Sequence[Coming], now: datetime) -> list[UUID]:
+        """The sign-in sheet is typed in; gives the seat of each line."""
+        seats = []
+        for found in meetings.sign_in_sheet(number=self.number, lines=lines, by=self.by, now=now):
+            if not isinstance(found, Attendance):
+                raise found
+            seats.append(found.uuid)
+        self._did(len(seats))
         return seats
 
-    def begins_now(self, now: datetime) -> None:
+    def come_in(self, people: Sequence[Person], now: datetime, at: datetime | None = None) -> list[UUID]:
+        """People sign in, with them whom the units sent and the chair of the committee; gives the people's seats."""
+        units = [row.unit for row, comes in self.asked if comes and row.unit]
+        offices = list(officers(self.stage.cast.groups[f"{self.community}:committee"], local_day(now)))
+        lines = [
+            *(Coming(person=person, at=at) for person in people),
+            *(Coming(unit=unit, name=name_of(unit.key), another=True, at=at) for unit in units),
+            *(Coming(office=office, another=True, at=at) for office in offices),
+        ]
+        with self.kept(now):
+            seats = self.sheet(lines, now)
+            if offices:
+                meetings.take_chair(number=self.number, seat=seats[-1], by=self.by, now=now, at=at)
+                self._did()
+        return seats[: len(people)]
+
+    def begins_now(self, now: datetime, at: datetime | None = None) -> None:
         """The chair opens it."""
-        meetings.open_session(number=self.number, by=self.by, now=now)
+        meetings.open_session(number=self.number, by=self.by, now=now, at=at)
         self._did()
 
-    def says(self, seat: UUID, side: str, gist: str, now: datetime, item: int = 1) -> None:
+    def says(
+        self, seat: UUID, side: str, gist: str, now: datetime, item: int = 1, *, at: datetime | None = None
+    ) -> None:
         """Somebody speaks, and the gist is noted."""
         seconds = min(118, 30 + 2 * len(gist))
-        room.speak(number=self.number, item=item, seat=seat, side=side, seconds=seconds, gist=gist, by=self.by, now=now)
+        room.speak(
+            number=self.number, item=item, seat=seat, side=side, seconds=seconds, gist=gist, by=self.by, now=now, at=at
+        )
         self._did()
 
-    def settles(self, order: int, became: str, now: datetime) -> None:
+    def settles(self, order: int, became: str, now: datetime, at: datetime | None = None) -> None:
         """What became of an item."""
-        meetings.dispose(number=self.number, order=order, text=became, by=self.by, now=now)
+        meetings.dispose(number=self.number, order=order, text=became, by=self.by, now=now, at=at)
         self._did()
 
     def ends(self, now: datetime) -> None:
@@ -152,10 +170,13 @@ class Gathering:
         meetings.close(number=self.number, by=self.by, now=now)
         self._did()
 
-    def written_up(self, now: datetime) -> None:
-        """The minutes hang as the record gives them."""
-        meeting = Meeting.objects.select_related("thread", "place", "convenor").get(thread__number=self.number)
-        meetings.post_minutes(number=self.number, text=minutes.draft(record(meeting), now=now), by=self.by, now=now)
+    def written_up(self, now: datetime, signed: Sequence[UUID] = ()) -> None:
+        """The minutes hang as the record gives them; with `signed`, some of these seats sign them at once."""
+        with self.kept(now) as held:
+            text = minutes.draft(record(held.meeting, held.lines), now=now)
+            meetings.post_minutes(number=self.number, text=text, by=self.by, now=now)
+            if signed:
+                self.signed(signed, now)
         self._did()
 
     def signed(self, seats: Sequence[UUID], now: datetime) -> None:

@@ -18,6 +18,7 @@ from mulin.apps.voice.models import Commitment, Evaluation
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import Count
 from mulin.core.records.days import midnight
+from mulin.core.records.writing import writing
 from mulin.core.refusals import Refusal
 from mulin.project.demo.cast import CALLBACK
 from mulin.project.demo.gathering import NEXT_MORNING, WALL, Gathering, evening, neighbours
@@ -29,6 +30,7 @@ from mulin.project.demo.telling import Stage, number_of
 STORY, XZ = "estate-parking", "XZ"
 TALK, HEARING, FIRST, SECOND, POSTED, IN_FORCE, APPRAISAL = 109, 122, 130, 137, 138, 154, 177  # days of the year
 MEMBERS, FIRST_CAME, LEFT = 21, 15, 2  # two thirds of twenty-one are fourteen
+CALLS = 10  # that are typed in together
 
 TALKED = (
     ("for", "三百二十个位子，九百辆车，谁都没有错，错在加起来。"),
@@ -120,9 +122,10 @@ def _talk(stage: Stage, matter: str) -> Iterator[datetime]:
     talk = Gathering(stage, XZ, evening(stage, TALK))
     now = talk.begins - timedelta(days=3, hours=2)
     talk.opened("talk", "停车，先把话说完", now)
-    talk.takes_up([matter], "hear", now)
-    talk.asks(["XZ:property", "street:construction"], ["street:police"], now)
-    talk.hangs("香樟家园篮球场", "有车的、没车的、开三轮的都来。今晚不定办法，只把每个人的难处说完。", now)
+    with talk.kept(now):
+        talk.takes_up([matter], "hear", now)
+        talk.asks(["XZ:property", "street:construction"], ["street:police"], now)
+        talk.hangs("香樟家园篮球场", "有车的、没车的、开三轮的都来。今晚不定办法，只把每个人的难处说完。", now)
     yield (now := talk.begins - timedelta(days=1))
     talk.answered(now)
     yield (now := talk.begins - timedelta(minutes=10))
@@ -133,10 +136,11 @@ def _talk(stage: Stage, matter: str) -> Iterator[datetime]:
         yield (now := now + timedelta(minutes=4))
         talk.says(seat, side, gist, now)
     yield (now := now + timedelta(minutes=20))
-    talk.settles(
-        1, "四十个人说的并成三句：让出救命的路，公平地分，给三轮和电瓶车一个位置。办法写成草案，开听证会。", now
-    )
-    talk.ends(now)
+    with talk.kept(now):
+        talk.settles(
+            1, "四十个人说的并成三句：让出救命的路，公平地分，给三轮和电瓶车一个位置。办法写成草案，开听证会。", now
+        )
+        talk.ends(now)
     yield (now := talk.begins + NEXT_MORNING)
     talk.written_up(now)
 
@@ -146,11 +150,12 @@ def _hearing(stage: Stage, hearing: Gathering, matter: str) -> Iterator[datetime
     people = neighbours(stage, XZ, 12, "parking hearing")
     yield (now := hearing.begins - timedelta(days=8))
     hearing.opened("hearing", "香樟家园停车办法听证会", now)
-    hearing.takes_up([matter], "hear", now)
-    hearing.lists(people, "representative", now, affected=7)
-    hearing.asks(["XZ:property", "street:construction"], [], now)
-    meetings.send_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
-    hearing.hangs("香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now)
+    with hearing.kept(now):
+        hearing.takes_up([matter], "hear", now)
+        hearing.lists(people, "representative", now, affected=7)
+        hearing.asks(["XZ:property", "street:construction"], [], now)
+        meetings.send_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
+        hearing.hangs("香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now)
     yield (now := hearing.begins - timedelta(days=1))
     hearing.answered(now)
     yield (now := hearing.begins - timedelta(minutes=8))
@@ -163,12 +168,16 @@ def _hearing(stage: Stage, hearing: Gathering, matter: str) -> Iterator[datetime
         opinion = room.give(number=hearing.number, item=1, seat=seat, side=side, text=text, by=hearing.by, now=now)
         given.append((opinion, answer, reason))
     yield (now := now + timedelta(minutes=9))
-    hearing.settles(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
-    hearing.ends(now)
+    with hearing.kept(now):
+        hearing.settles(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
+        hearing.ends(now)
     yield (now := _at(stage, HEARING + 2, 600))
-    for opinion, answer, reason in given:
-        room.answer(number=hearing.number, opinion=opinion.uuid, answer=answer, reason=reason, by=hearing.by, now=now)
-    hearing.written_up(now)
+    with hearing.kept(now):
+        for opinion, answer, reason in given:
+            room.answer(
+                number=hearing.number, opinion=opinion.uuid, answer=answer, reason=reason, by=hearing.by, now=now
+            )
+        hearing.written_up(now)
     stage.done += 2 * len(given) + 1
 
 
@@ -177,11 +186,12 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
     members = neighbours(stage, XZ, MEMBERS, "parking council")
     yield (now := council.begins - timedelta(days=4))
     council.opened("council", "香樟家园停车议事会", now)
-    council.takes_up([matter], "decide", now)
-    council.lists(members, "member", now)
-    council.asks(["XZ:property", "street:construction"], ["street:police"], now)
-    meetings.send_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
-    council.hangs("香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知")
+    with council.kept(now):
+        council.takes_up([matter], "decide", now)
+        council.lists(members, "member", now)
+        council.asks(["XZ:property", "street:construction"], ["street:police"], now)
+        meetings.send_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
+        council.hangs("香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知")
     yield (now := council.begins - timedelta(days=1))
     council.answered(now)
     yield (now := council.begins - timedelta(minutes=5))
@@ -206,10 +216,11 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
     yield council.begins
     council.begins_now(council.begins)
     yield (now := council.begins + timedelta(minutes=9))
-    room.close_debate(number=council.number, motion=motion, by=council.by, now=now)
-    room.count(number=council.number, motion=motion, counts=[Count("hand", 13, 3, 1)], by=council.by, now=now)
-    council.settles(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
-    council.ends(now + timedelta(minutes=2))
+    with council.kept(now):
+        room.close_debate(number=council.number, motion=motion, by=council.by, now=now)
+        room.count(number=council.number, motion=motion, counts=[Count("hand", 13, 3, 1)], by=council.by, now=now)
+        council.settles(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
+        council.ends(now + timedelta(minutes=2))
     yield from _resolved(stage, council, motion, matter)
 
 
@@ -280,23 +291,25 @@ def _appraised(stage: Stage, story: Story, matter: str) -> Iterator[datetime]:
     meeting = Gathering(stage, XZ, evening(stage, APPRAISAL))
     yield (now := meeting.begins - timedelta(days=3, hours=1))
     meeting.opened("appraisal", "停车办法，说的人来评", now)
-    meeting.takes_up([matter], "evaluate", now)
-    meeting.asks(["XZ:property", "street:construction"], [], now)
-    meeting.hangs("香樟家园篮球场", "当初说过话的四十位都请到。三件事一件一件评，办的人坐在边上听。", now)
+    with meeting.kept(now):
+        meeting.takes_up([matter], "evaluate", now)
+        meeting.asks(["XZ:property", "street:construction"], [], now)
+        meeting.hangs("香樟家园篮球场", "当初说过话的四十位都请到。三件事一件一件评，办的人坐在边上听。", now)
     yield (now := meeting.begins - timedelta(days=1))
     meeting.answered(now)
     yield (now := meeting.begins - timedelta(minutes=10))
-    seats = meeting.come_in(people[:24], now)
+    seats = meeting.come_in(people[:12], now)
     yield (now := meeting.begins)
     meeting.begins_now(now)
     duties = [Duty.objects.get(number=matter, what=owed.what) for owed in DUTIES]
-    for index, seat in enumerate(seats):
-        yield (now := now + timedelta(minutes=1))
-        lit = index % 3 == 0  # a third of them have light enough
-        _says_of(meeting, seat, duties[2], lit, now)
-    for duty in duties[:2]:
-        for seat in seats[:6]:
-            _says_of(meeting, seat, duty, True, now)
+    yield (now := now + timedelta(minutes=len(seats)))
+    with meeting.kept(now):
+        for index, seat in enumerate(seats):
+            lit = index % 3 == 0  # a third of them have light enough
+            _says_of(meeting, seat, duties[2], lit, now)
+        for duty in duties[:2]:
+            for seat in seats[:3]:
+                _says_of(meeting, seat, duty, True, now)
     yield (now := now + timedelta(minutes=6))
     meeting.settles(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
     meeting.ends(now)
@@ -328,16 +341,19 @@ def _solved(stage: Stage, matter: str, voices: int) -> Iterator[datetime]:
     yield (now := _at(stage, APPRAISAL + 11 + AGAIN.took, 950))
     _deliver(stage, matter, AGAIN, now)
     now = _at(stage, APPRAISAL + 12 + AGAIN.took, 540)
-    for index in range(voices):
-        yield (now := now + timedelta(minutes=11))
-        solved = index % 9 != 4
-        judging.judge(
-            voice=number_of(STORY, index),
-            heard=True,
-            solved=solved,
-            satisfied=4 if solved else 3,
-            how=Evaluation.How.PHONE,
-            by=stage.cast.viewers[CALLBACK],
-            now=now,
-        )
-        stage.done += 1
+    by = stage.cast.viewers[CALLBACK]
+    for first in range(0, voices, CALLS):
+        yield (now := now + CALLS * timedelta(minutes=11))
+        with writing(by=by, now=now):
+            for index in range(first, min(first + CALLS, voices)):
+                solved = index % 9 != 4
+                judging.judge(
+                    voice=number_of(STORY, index),
+                    heard=True,
+                    solved=solved,
+                    satisfied=4 if solved else 3,
+                    how=Evaluation.How.PHONE,
+                    by=by,
+                    now=now,
+                )
+    stage.done += voices

@@ -30,22 +30,27 @@ def council(stage: Stage) -> Iterator[datetime]:
     yield (now := held.begins - timedelta(days=5, hours=4))
     held.opened("council", "今年的零修费怎么用", now)
     number = held.number
-    meetings.add_item(number=number, title=TITLE, purpose="decide", by=by, now=now)
-    meetings.send_material(number=number, order=1, text=OPTIONS, by=by, now=now)
-    held.lists(members, "member", now)
-    held.hangs("银杏里社区议事厅", "五样都问过价，钱不够都办。先勾一勾，再表决。", now)
+    with held.kept(now):
+        meetings.add_item(number=number, title=TITLE, purpose="decide", by=by, now=now)
+        meetings.send_material(number=number, order=1, text=OPTIONS, by=by, now=now)
+        held.lists(members, "member", now)
+        held.hangs("银杏里社区议事厅", "五样都问过价，钱不够都办。先勾一勾，再表决。", now)
     yield (now := held.begins)
-    seats = held.come_in(members, now)
-    held.begins_now(now)
+    with held.kept(now):
+        seats = held.come_in(members, now)
+        held.begins_now(now)
     yield (now := now + timedelta(minutes=25))
-    room.list_options(number=number, item=1, money=MONEY, options=costs.options(OPTIONS, MONEY), most=3, by=by, now=now)
-    text = Ticked(TITLE, room.type_slips(number=number, item=1, text="\n".join(SLIPS), by=by, now=now)).motion
-    motion = room.move(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
-    room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
-    room.close_debate(number=number, motion=motion, by=by, now=now)
-    room.count(number=number, motion=motion, counts=[Count("hand", 8, 0, 1)], by=by, now=now)
-    held.settles(1, text, now)
-    held.ends(now)
+    with held.kept(now):
+        room.list_options(
+            number=number, item=1, money=MONEY, options=costs.options(OPTIONS, MONEY), most=3, by=by, now=now
+        )
+        text = Ticked(TITLE, room.type_slips(number=number, item=1, text="\n".join(SLIPS), by=by, now=now)).motion
+        motion = room.move(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
+        room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
+        room.close_debate(number=number, motion=motion, by=by, now=now)
+        room.count(number=number, motion=motion, counts=[Count("hand", 8, 0, 1)], by=by, now=now)
+        held.settles(1, text, now)
+        held.ends(now)
     yield (now := held.begins + NEXT_MORNING)
     resolved = room.resolve(number=number, motion=motion, by=by, now=now)
     decision, owner = resolved.thread.number, stage.cast.groups["YX:committee"]

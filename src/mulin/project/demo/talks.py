@@ -8,14 +8,18 @@ from datetime import datetime, timedelta
 from functools import cache
 from pathlib import Path
 from typing import Any
+from uuid import UUID
 
+from mulin.core.records.writing import writing
 from mulin.project.demo.gathering import NEXT_MORNING, Gathering, evening, neighbours
 from mulin.project.demo.stories import read
 from mulin.project.demo.telling import Stage, number_of
 
 FOLDER = Path(__file__).parent / "talks"
-POSTED, ANSWERED, DOORS = timedelta(days=3, hours=2), timedelta(days=1, hours=3), timedelta(minutes=12)
+POSTED, DOORS = timedelta(days=3, hours=2), timedelta(minutes=12)
 SIGNED = timedelta(days=4, hours=15)
+RECENT = 330  # day of the year; earlier talks were kept on paper, and typed in as they ended
+SETTLING, CLOSING = timedelta(minutes=11), timedelta(minutes=4)
 
 
 @dataclass(frozen=True)
@@ -58,36 +62,55 @@ def load() -> tuple[Talk, ...]:
     return tuple(sorted(found, key=lambda talk: talk.day))
 
 
-def live(stage: Stage, talk: Talk) -> Iterator[datetime]:
-    """The notice three days before, the answers of those with power, the evening, the minutes next morning."""
-    begins = evening(stage, talk.day)
-    held = Gathering(stage, talk.community, begins)
-    now = begins - POSTED
-    yield now
-    held.opened("talk", talk.title, now)
-    held.takes_up([number_of(item.about) for item in talk.items], "hear", now)
-    held.asks(talk.units, talk.away, now)
-    held.hangs(talk.room, talk.notice, now)
-    now = begins - ANSWERED
-    yield now
-    held.answered(now)
-    now = begins - DOORS
-    yield now
-    seats = held.come_in(neighbours(stage, talk.community, talk.came, talk.key), now)
-    now = begins
-    yield now
-    held.begins_now(now)
+def _speech(gist: str) -> timedelta:
+    return timedelta(minutes=3, seconds=len(gist))
+
+
+def _length(item: Item) -> timedelta:
+    return sum((_speech(gist) for _side, gist in item.said), SETTLING)
+
+
+def _evening(held: Gathering, talk: Talk, now: datetime) -> list[UUID]:
+    """The secretary types in her notes as the evening ends, each with its own time; gives the neighbours' seats."""
+    at = held.begins
+    seats = held.come_in(neighbours(held.stage, talk.community, talk.came, talk.key), now, at - DOORS)
+    held.begins_now(now, at)
     for order, item in enumerate(talk.items, 1):
         for seat, (side, gist) in zip(seats, item.said, strict=False):
-            now += timedelta(minutes=3, seconds=len(gist))
-            yield now
-            held.says(seat, side, gist, now, order)
-        now += timedelta(minutes=11)
-        yield now
-        held.settles(order, item.became, now)
-    now += timedelta(minutes=4)
-    yield now
+            at += _speech(gist)
+            held.says(seat, side, gist, now, order, at=at)
+        at += SETTLING
+        held.settles(order, item.became, now, at)
     held.ends(now)
+    return seats
+
+
+def _called(held: Gathering, talk: Talk, now: datetime) -> None:
+    held.takes_up([number_of(item.about) for item in talk.items], "hear", now)
+    held.asks(talk.units, talk.away, now)
+    held.answered(now)
+    held.hangs(talk.room, talk.notice, now, since=held.begins - POSTED)
+
+
+def live(stage: Stage, talk: Talk) -> Iterator[datetime]:
+    """The notice three days before, the answers of those with power, the evening, the minutes and their signing."""
+    begins = evening(stage, talk.day)
+    held, ends = Gathering(stage, talk.community, begins), begins + sum(map(_length, talk.items), CLOSING)
+    if talk.day < RECENT:  # one transaction in place of five, for a quick first start
+        yield ends
+        with writing(by=held.by, now=ends):
+            held.opened("talk", talk.title, ends)
+            with held.kept(ends):
+                _called(held, talk, ends)
+                held.written_up(ends, signed=_evening(held, talk, ends))
+        return
+    yield (now := begins - POSTED)
+    held.opened("talk", talk.title, now)
+    with held.kept(now):
+        _called(held, talk, now)
+    yield ends
+    with held.kept(ends):
+        seats = _evening(held, talk, ends)
     yield (now := begins + NEXT_MORNING)
     held.written_up(now)
     yield (now := begins + SIGNED)
