@@ -23,7 +23,6 @@ from mulin.core.refusals import Refusal
 from mulin.project.demo import stories
 from mulin.project.demo.schedule import YEAR, day_of
 from mulin.project.demo.telling import Stage
-from mulin.project.tick import tick
 
 Play = Iterator[datetime]
 HOME, READING_ROOM, PARK = "GH", "桂花图书室", "桂花小游园"
@@ -99,8 +98,7 @@ class Neighbourhood:
         yield (now := self.at(day + 7, 17))
         places.advance(now=now)
         yield (now := self.at(day + 8, 8))
-        if Activity.objects.filter(pk=row.pk, stage=Activity.Stage.CLOSED).exists():
-            tick(now)  # early in the year the demo leaves some nights out
+        places.advance(now=now)  # most nights of the demo only seal the day
         if row.sign_ups.filter(rank__isnull=False).exists():
             places.posted(**self.how(row, now))
         for order, one in enumerate(days, 1):

@@ -105,8 +105,9 @@ class Site:
 
 def _worker() -> str:
     """The cookies of a worker who is signed in."""
-    login = Login.objects.create(username="bench-worker", kind=Login.Kind.STAFF, display_name="社工")
-    grant_role(login, role="worker", place=communities()[0], by=SYSTEM, now=timezone.now())
+    now = timezone.now()
+    login = Login.objects.create(username="bench-worker", kind=Login.Kind.STAFF, display_name="社工", created_at=now)
+    grant_role(login, role="worker", place=communities()[0], by=SYSTEM, now=now)
     return "; ".join(f"{name}={value}" for name, value in signed_in(login, how="password").cookies.items())
 
 
