@@ -19,6 +19,12 @@ Plain = dict[str, Any]
 FEW = 2  # with fewer neighbours in its own community a lease is compared across the sub-district
 TERMS = ("starts_on", "ends_on", "yearly", "months", "rise", "rise_years")
 SAID = ("what", "tenant", "insider", "state", "ground", "found", "resolution", "meeting", "revoked", "minutes", "area")
+READ = (
+    *SAID,
+    *TERMS,
+    *("kind", "place_path", "counts_from", "next_due", "why"),
+    *("thread__number", "thread__opened_at", "thread__changed_at"),
+)
 OF_AN_ASSET = ("name", "kind", "area", "fen", "where", "state", "keeper", "note")
 Price = tuple[int, str, int]  # a contract's key, its community, its price
 
@@ -100,7 +106,8 @@ def _stays(row: Contract, today: date) -> bool:
 def leases(books: Books, today: date) -> list[Plain]:
     """Drafts, running contracts, ended ones on which rent is still owed, and earlier ones that were lately dropped."""
     shown = Q(ends_on__gte=today) | Q(next_due__isnull=False) | Q(state=Contract.State.DROPPED)
-    rows = [row for row in books.contracts.filter(shown).select_related("thread").order_by("pk") if _stays(row, today)]
+    found = Contract.objects.filter(shown, books=books.pk).select_related("thread").only(*READ).order_by("pk")
+    rows = [row for row in found if _stays(row, today)]
     paid, known = queries.paid_by_thread(books), prices(rows, today)
     return [plain(row, paid[row.thread_id], known, today) for row in rows]
 

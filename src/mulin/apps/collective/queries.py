@@ -43,7 +43,7 @@ def paid(row: Contract) -> dict[date, int]:
 
 
 def paid_by_thread(books: Books) -> dict[int, dict[date, int]]:
-    """The same for all contracts of a group, by the key of their thread."""
+    """The same for all contracts of a group, by the key of their thread; empty for one without any."""
     found: dict[int, dict[date, int]] = defaultdict(dict)
     rents = Money.objects.filter(thread__contract__books=books.pk)
     for thread, about, fen in rents.values_list("thread", "about").annotate(Sum("fen")).order_by():

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable
 from copy import copy
 from datetime import date, datetime
 from decimal import Decimal
+from functools import cache
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -78,6 +79,7 @@ class _OfBooks:
         self.atlas = Atlas(doors=self.fields is STAKES)
         self.all = list(Books.objects.select_related("group", "thread").order_by("pk"))
         self.heads: dict[str, str] = {}
+        self.day = cache(typed.day)  # many contracts begin and end on the same days
         self._books: dict[str, Books] = {}
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
@@ -224,9 +226,9 @@ class ContractsImport(_OfBooks):
             ground=Contract.Ground.HOUSEHOLDS if households else Contract.Ground.BEFORE,
             code=row.read("code", "", _short, row.text("code"), 40),
             tenant=row.read("tenant", "", _short, row.text("tenant"), 80),
-            starts_on=row.read("starts_on", date.min, typed.day, row.text("starts_on")),
-            ends_on=row.read("ends_on", date.min, typed.day, row.text("ends_on")),
-            signed_on=_unless_empty(row, "signed_on", None, typed.day),
+            starts_on=row.read("starts_on", date.min, self.day, row.text("starts_on")),
+            ends_on=row.read("ends_on", date.min, self.day, row.text("ends_on")),
+            signed_on=_unless_empty(row, "signed_on", None, self.day),
             yearly=_unless_empty(row, "yearly", 0, measures.yearly, self.heads.get("yearly", "")),
             months=_unless_empty(row, "months", 12, words.months),
             found=_unless_empty(row, "found", "", words.found),
@@ -241,7 +243,7 @@ class ContractsImport(_OfBooks):
         inventory, lettings = self.lists[books]
         let: list[Asset] = row.read("assets", [], _let, row.text("assets"), inventory)
         one = self._contract(row)
-        through = _unless_empty(row, "paid_through", None, typed.day)
+        through = _unless_empty(row, "paid_through", None, self.day)
         if row.faults:
             return ""
         for there in lettings.of[let[0].pk]:
@@ -306,7 +308,7 @@ class StakesImport(_OfBooks):
         person = row.read("name", None, self._who, row, books)
         stake = Stake(
             shares=row.read("shares", 0, measures.stake, row.text("shares")),
-            starts_on=_unless_empty(row, "starts_on", books.opened_on, typed.day),
+            starts_on=_unless_empty(row, "starts_on", books.opened_on, self.day),
             why=row.read("why", "", _short, row.text("why"), 120) or "成员名册",
             account=row.read("account", "", members.account_number, row.text("account")),
         )

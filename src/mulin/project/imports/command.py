@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from uuid import UUID
 
+from mulin.project.collecting import seldom_collecting
 from mulin.project.ready import prepare
 from mulin.project.spreadsheet import BadTable
 
@@ -61,8 +62,6 @@ def run(args: argparse.Namespace) -> int:
     With mistakes nothing is written, or the good rows with `--good-rows`.
     """
     prepare()
-    from mulin.project.imports.lists import seldom_collecting  # noqa: PLC0415
-
     try:
         with seldom_collecting():
             return _run(args)

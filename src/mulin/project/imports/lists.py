@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import gc
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
@@ -18,6 +16,7 @@ from mulin.apps.collective.policies import VERB as KEEPS
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
+from mulin.project.collecting import seldom_collecting
 from mulin.project.imports import collective, history
 from mulin.project.imports.books import BooksImport
 from mulin.project.imports.care import HelpersImport, HomesImport
@@ -127,21 +126,6 @@ def meant(kind: Kind, head: tuple[str, ...]) -> Kind | None:
 
     best = max(KINDS.values(), key=fit)
     return best if fit(best) > max(fit(kind), len(found[kind.code])) else None
-
-
-SELDOM = 200_000  # new objects between two collections
-
-
-@contextmanager
-def seldom_collecting() -> Iterator[None]:
-    """A long list makes millions of objects that stay; a fifth of the time would go to tracing them."""
-    before = gc.get_threshold()
-    gc.set_threshold(SELDOM)
-    try:
-        yield
-    finally:
-        if before[0] != SELDOM:  # else whoever set it sets it back
-            gc.set_threshold(*before)
 
 
 def bring_in(

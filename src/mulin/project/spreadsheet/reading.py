@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from django.utils.translation import gettext as _
 
+from mulin.project.collecting import seldom_collecting
 from mulin.project.imports.fields import known_heads
 from mulin.project.spreadsheet import entries, heads, kinds
 from mulin.project.spreadsheet.cells import EMPTY
@@ -19,6 +20,7 @@ WEB_ROWS, ALL_ROWS = 20_000, 100_000
 MORE_ROWS = 1000  # titles, notes and hidden rows that may stand beside the entries
 
 
+@seldom_collecting()
 def read(
     data: bytes,
     *,

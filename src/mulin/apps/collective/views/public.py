@@ -35,6 +35,7 @@ from mulin.core.records.fragment_cache import built
 from mulin.core.records.queries import as_of, with_head
 
 ROWS, YEARS, POSTED = 20, 10, 12
+SHOWN = ("day", "kind", "what", "fen", "incoming", "counters")  # of a line of money
 FIGURES = ("small_years", "large_fen", "large_days", "objection_days")
 
 
@@ -95,8 +96,10 @@ def village(request: Request, number: str) -> HttpResponse:
 
     def draw() -> SafeString:
         first, last = date(year, 1, 1), min(date(year, 12, 31), today)
-        lines = queries.lines(books).filter(day__range=(first, last)).select_related("receipt", "countered_by")
-        shown = Paginator(list(lines.order_by("-day", "-pk")), ROWS).get_page(request.GET.get("page"))  # one year's
+        of_year = queries.lines(books).filter(day__range=(first, last)).order_by("-day", "-pk")
+        lines = of_year.select_related("receipt").only(*SHOWN, "receipt__uuid")
+        shown = Paginator(list(lines), ROWS).get_page(request.GET.get("page"))
+        cancelled = {row.counters_id for row in lines}  # a counter-line bears the day of its line
         posted = books.statements.exclude(posted_on=None).select_related("thread").defer("content")
         context = {
             "request": request,  # for the pager's links
@@ -104,7 +107,7 @@ def village(request: Request, number: str) -> HttpResponse:
             **_told(board.whole(books, first, last, today)),
             "years": [one for one in years if one != year],
             "page": shown,
-            "table": {"rows": [(row, KINDS[row.kind].title, hasattr(row, "countered_by")) for row in shown]},
+            "table": {"rows": [(row, KINDS[row.kind].title, row.pk in cancelled) for row in shown]},
             "posted": posted.order_by("-posted_on", "-pk")[:POSTED],
         }
         return render_to_string("collective/board_whole.html", context)

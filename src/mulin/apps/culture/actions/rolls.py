@@ -135,7 +135,7 @@ def take(
         leader = activity.leader
         vouched = signed and helpers and activity.traits.earns and occasion.ends_at <= now
         if vouched and leader and str(leader.uuid) != occasion.recorder and name_key(leader.name) != name_key(by.name):
-            waiting = rolls.unconfirmed(occasion) if before else [row for row in wanted.values() if row.helped]
+            waiting = list(rolls.unconfirmed(occasion)) if before else [row for row in wanted.values() if row.helped]
             _hand_over(held, occasion, [row for row in waiting if row.person not in (None, leader)], str(leader.uuid))
     return occasion
 

@@ -90,11 +90,10 @@ class File:
         if self.row.traits.whole:
             parts = Activity.objects.filter(parent=self.row.pk).select_related("thread")
             owners |= {part.pk: part for part in parts.only("title", "kind", "needs", "thread__number")}
-        rows = Occasion.objects.filter(activity__in=owners).select_related("room").order_by("starts_at", "pk")
-        rows = rows.annotate(helping=_HELPING, helped=_HELPED)
+        rows = Occasion.objects.filter(activity__in=list(owners)).annotate(helping=_HELPING, helped=_HELPED)
         return [
             Slot(row, owners[row.activity_id], row.helping, row.helped, not row.cancelled and row.ends_at > self.now)
-            for row in rows
+            for row in rows.select_related("room").order_by("starts_at", "pk")
         ]
 
     @cached_property
