@@ -43,7 +43,9 @@ def test_stacked_bars_keep_the_order_of_the_key() -> None:
         ("1", "0", "0"),
         ("2", "0", "500"),
     ]
-    assert 'data-label="没解决">1<' in drawn
+    cell = drawn.partition('data-label="没解决">')[2].partition("</td>")[0]
+    assert cell.endswith(">1")
+    assert "chart__swatch" in cell, "the key stands beside the figure where the heads are folded away"
 
 
 def test_what_cannot_be_drawn_is_refused() -> None:

@@ -6,7 +6,9 @@
   if (!box) return;
   const MINUTE = 60000, ASKED = "asked", { door, soon, over, stay, close } = box.dataset, owner = document.body.dataset.draftOwner;
   const limit = box.dataset.idle * 1000, ahead = Math.min(5 * MINUTE, limit / 4);
-  const note = box.firstElementChild, line = note.querySelector("p"), button = note.querySelector("button");
+  const make = (tag, className) => Object.assign(document.createElement(tag), { className });
+  const note = make("div", "note note--warning row"), line = make("p", ""), button = make("button", "button button--primary");
+  note.append(line, button);
   let asked = 0, touched = -Infinity, ended = false, asking = false;
 
   // Other tabs ask too, and keep the same session alive.
@@ -19,10 +21,12 @@
     return asked + limit - Date.now();
   }
   function show(words) {
-    if (line.textContent !== words) line.textContent = words;
-    if (!words && note.contains(document.activeElement)) document.querySelector("main").focus({ preventScroll: true });
-    note.hidden = !words;
+    if (line.textContent === words) return;
+    line.textContent = words;
     button.textContent = words === over ? close : stay;
+    if (!words && note.contains(document.activeElement)) document.querySelector("main").focus({ preventScroll: true });
+    if (words) box.append(note);
+    else note.remove();
   }
   async function renew() {
     if (asking) return;
@@ -51,7 +55,7 @@
   new PerformanceObserver((list) => {
     if (list.getEntries().some((one) => /fetch|xmlhttprequest/.test(one.initiatorType))) heard();
   }).observe({ entryTypes: ["resource"] });
-  for (const kind of ["keydown", "input", "click"]) addEventListener(kind, () => { touched = Date.now(); if (!note.hidden) look(); }, true);
+  for (const kind of ["keydown", "input", "click"]) addEventListener(kind, () => { touched = Date.now(); if (note.isConnected) look(); }, true);
   button.addEventListener("click", () => {
     if (line.textContent !== over) return;
     ended = true;
