@@ -216,13 +216,15 @@ def _talk(stage: Stage, old: Contract) -> Iterator[datetime]:
     talk, people = Gathering(stage, "HT", _at(stage, 104, 19)), neighbours(stage, "HT", 5, "factory")
     yield (now := _at(stage, 110))
     talk.opened("talk", "老厂房该租多少钱", now)
-    talk.takes_up([old.thread.number], "hear", now)
-    talk.hangs("村文化礼堂", "老厂房的合同快到期了。租金是附近的四分之一，请大家来说说。", now)
+    with talk.kept(now):
+        talk.takes_up([old.thread.number], "hear", now)
+        talk.hangs("村文化礼堂", "老厂房的合同快到期了。租金是附近的四分之一，请大家来说说。", now)
     yield (now := talk.begins)
-    seats = talk.come_in(people, now)
-    talk.begins_now(now)
-    talk.says(seats[0], "against", "隔壁村一样的厂房一平方米一百多，我们才二十五。不能再照老价钱签二十年。", now)
-    talk.settles(1, "照附近的价钱重新谈，最多签五年，交成员代表大会表决。", now)
+    with talk.kept(now):
+        seats = talk.come_in(people, now)
+        talk.begins_now(now)
+        talk.says(seats[0], "against", "隔壁村一样的厂房一平方米一百多，我们才二十五。不能再照老价钱签二十年。", now)
+        talk.settles(1, "照附近的价钱重新谈，最多签五年，交成员代表大会表决。", now)
     talk.ends(now + timedelta(hours=1))
     yield (now := now + timedelta(hours=15))
     talk.written_up(now)
@@ -261,11 +263,12 @@ def better_price(stage: Stage) -> Play:
     deciding.propose(row=new, procedure="member_assembly", **how)
     number = deciding.propose(row=plan, procedure="member_assembly", **how).thread.number
     sitting = Gathering(stage, "HT", _at(stage, 70, 19), number)
-    meetings.call(number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **how)
-    sitting.lists(delegates, "representative", now)
-    meetings.post_notice(number=number, posted_at=now, where=WALL, **how)
+    with sitting.kept(now):
+        meetings.call(number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **how)
+        sitting.lists(delegates, "representative", now)
+        meetings.post_notice(number=number, posted_at=now, where=WALL, **how)
     yield (now := sitting.begins)
-    with writing(by=sitting.by, now=now):
+    with sitting.kept(now):
         seats = sitting.come_in(delegates[:17], now)
         sitting.begins_now(now)
         sitting.settles(1, "不照老合同续签，见下一个议题。", now)

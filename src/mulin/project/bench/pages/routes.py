@@ -100,7 +100,7 @@ def routes(now_day: str) -> list[Route]:
 
 
 def _activities(resident: Browser) -> list[Route]:
-    """A festival of thirty items, and a month of a year with 3,000 occasions; neither comes from a cache."""
+    """A festival of thirty items, and a month of a year with 3,000 occasions, for a resident with her card."""
     row = activities.year()
     pages = (
         ("activity", resident, reverse("culture:activity", args=[row.number]), partial(activities.bare_activity, row)),
