@@ -153,6 +153,7 @@ SURVEYS = Source(
     _numbered("surveys:survey"),
     _SURVEY,
     dict(Survey.State.choices),
+    short=True,
 )
 FOR_ALL = (
     Source(
@@ -173,6 +174,7 @@ FOR_ALL = (
         order=("name", "pk"),
         near=True,
         read=lambda papers: gettext("、").join(line for line in papers.splitlines() if line.strip()),
+        short=True,
     ),
     Source(
         "places",
@@ -182,6 +184,7 @@ FOR_ALL = (
         {**_NAMED, "key": "uuid"},
         order=("name", "pk"),
         near=True,
+        short=True,
     ),
     Source(
         "coming",
@@ -190,6 +193,7 @@ FOR_ALL = (
         lambda _row: reverse("nearby:where"),
         {**_NAMED, "text": "does", "text_en": "does_en", "label": "fee"},
         near=True,
+        short=True,
     ),
     Source(
         "staff",
@@ -199,6 +203,7 @@ FOR_ALL = (
         {"head": "name", "path": "place_path", "phone": "phone", "label": "role"},
         dict(Contact.Role.choices),
         near=True,
+        short=True,
     ),
     Source(
         "staff",
@@ -214,6 +219,7 @@ FOR_ALL = (
             "label_en": "group__name_en",
         },
         near=True,
+        short=True,
     ),
     Source(
         "articles",
@@ -249,6 +255,7 @@ FOR_ALL = (
         _numbered("collective:contract"),
         {**_TITLED, "head": "what", "text": "tenant", "label": NUMBER},
         order=("-ends_on", "-pk"),
+        short=True,
     ),
     MATTERS,
     Source(
@@ -275,6 +282,7 @@ FOR_ALL = (
         _numbered("culture:lesson"),
         {"key": NUMBER, "head": "title", "text": "text"},
         read=lambda text: "\n".join(line for _heading, line in Lesson(text=text).parts),
+        short=True,
     ),
     Source(
         "items",
@@ -295,6 +303,7 @@ FOR_ALL = (
         {**_NAMED, "text": "hours"},
         order=("place_path", "pk"),
         near=True,
+        short=True,
     ),
 )
 FOR_STAFF = (
@@ -305,6 +314,7 @@ FOR_STAFF = (
         _plain(Login.objects.all, "display_name", purpose="name"),
         _community,
         {"head": "display_name", "path": "place__path"},
+        short=True,
     ),
     Source(
         "surveys",
@@ -313,6 +323,7 @@ FOR_STAFF = (
         _numbered("surveys:desk"),
         _SURVEY,
         SURVEYS.labels,
+        short=True,
     ),
     Source(
         "drafts",
@@ -327,6 +338,7 @@ FOR_STAFF = (
         dict(State.choices),
         read=_said,
         verb="press.write",
+        short=True,
     ),
     Source(
         "mediations",
@@ -335,6 +347,7 @@ FOR_STAFF = (
         _numbered("mediation:case"),
         {"key": NUMBER, "head": NUMBER},
         verb="matter.open",
+        short=True,
     ),
     Source(
         "diary",

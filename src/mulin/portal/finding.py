@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import groupby, islice
+from operator import itemgetter
 from typing import Any
 
 from django.db.models import Case, Expression, Func, Q, QuerySet, Value, When, Window
@@ -27,6 +29,7 @@ class Source:
 
     Sources with one `code` share a section. `labels` gives the words for the codes in the column `label`.
     With `near`, those of the visitor's own community come first. With `verb`, only its holders are asked about.
+    `short` lists hold some hundred rows at most: all that match are read, which is cheaper than a query within a query.
     """
 
     code: str
@@ -39,6 +42,7 @@ class Source:
     near: bool = False
     read: Callable[[str], str] = str
     verb: str = ""
+    short: bool = False
 
     @property
     def named(self) -> list[str]:
@@ -62,11 +66,12 @@ def _part(turn: int, source: Source, rows: QuerySet[Any], *, most: int, home: st
     if source.near and home:
         order.insert(0, Case(When(Q((f"{source.columns['path']}__startswith", home)), then=0), default=1))
     newest = order == ["-pk"]
-    keys = (rows if rows.ordered and newest else rows.order_by(*order)).values("pk")[:most]
+    if not source.short:
+        keys = (rows if rows.ordered and newest else rows.order_by(*order)).values("pk")[:most]
+        rows = rows.model.objects.filter(pk__in=keys)
     rank = Func("pk", template="-%(expressions)s") if newest else Window(RowNumber(), order_by=order)
     line = Line(*(source.columns[name] for name in source.named))
-    shown: QuerySet[Any] = rows.model.objects.filter(pk__in=keys).order_by()
-    return shown.values_list(Value(turn), rank, line)
+    return rows.order_by().values_list(Value(turn), rank, line)
 
 
 def _found(source: Source, written: str) -> Found:
@@ -86,6 +91,8 @@ def find(sources: Sequence[Source], viewer: Viewer, words: str, *, most: int, ho
         if not source.verb or viewer.can_somewhere(source.verb)
     ]
     found: dict[str, list[Found]] = {}
-    for turn, _rank, written in sorted(parts[0].union(*parts[1:], all=True)) if parts else ():
-        found.setdefault(sources[turn].code, []).append(_found(sources[turn], written))
+    lines = sorted(parts[0].union(*parts[1:], all=True)) if parts else []
+    for turn, some in groupby(lines, key=itemgetter(0)):
+        first = (_found(sources[turn], written) for _turn, _rank, written in islice(some, most))
+        found.setdefault(sources[turn].code, []).extend(first)
     return found

@@ -98,7 +98,7 @@ def _voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
     named = Q(ticket=typed) if number else Q(ticket=typed) | spoke_as(typed, marks)  # or the name and door she gave
     if PART.fullmatch(typed):
         named |= Q(thread__number__icontains=typed)
-    if (called := Voice.objects.filter(named)).exists():
+    if (called := Voice.objects.filter(named, viewer.scope("voice.read", lookup="below"))).exists():
         found = rows.filter(Q(pk__in=called.values("pk")) | Q(pk__in=found.values("pk"))).order_by("-heard_at", "-pk")
     return gate.visible(found, viewer, "search").filter(viewer.scope("voice.read"))
 

@@ -40,7 +40,8 @@ class PetitionPolicy:
 
 def _standing_aside(viewer: Viewer) -> Q:
     """A call about a complaint names its speaker, so it is kept from those who stand aside."""
-    return Q(about__in=Petition.objects.filter(aside__contains=viewer.ref).values("voice__thread__number"))
+    hers = Petition.objects.filter(aside__contains=viewer.ref).values("voice")  # in a join SQLite walks every voice
+    return Q(about__in=Voice.objects.filter(pk__in=hers).values("thread__number"))
 
 
 def _open(viewer: Viewer, _now: datetime) -> QuerySet[Petition]:

@@ -231,6 +231,8 @@ def by_address(within: str, text: str) -> Place | None:
     A yard or hamlet is found by its name. None when it is no address, when there is no such place, or when several fit
     (the same number in two compounds, in two units): then more has to be written.
     """
+    if address.parse(text) is None:
+        return _called(within, text)
     houses, written = _houses(within, text)
     if written is None or not houses:
         return _called(within, text)
