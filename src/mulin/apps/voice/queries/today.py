@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from django.db.models import Count, Q
+from django.db.models import Count, Q, Window
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import voices
@@ -32,14 +32,15 @@ class Today:
 
 
 def today(viewer: Viewer, *, now: datetime) -> Today:
-    """Six questions, whatever there is."""
+    """Five questions, whatever there is."""
     here = viewer.scope("voice.read", lookup="below")
-    waiting = voices.waiting(viewer)
-    counted = waiting.aggregate(all=Count("pk"), late=Count("pk", filter=Q(due_at__lte=now)))
+    sums = {"of_all": Window(Count("pk")), "late": Window(Count("pk", filter=Q(due_at__lte=now)))}
+    waiting = list(voices.waiting(viewer).annotate(**sums)[:FEW])
+    counted = vars(waiting[0]) if waiting else dict.fromkeys(sums, 0)
     soon = Matter.objects.filter(here, phase__in=[*LIVE], due_at__isnull=False).order_by("due_at")
     return Today(
-        waiting=list(waiting[:FEW]),
-        waiting_count=counted["all"],
+        waiting=waiting,
+        waiting_count=counted["of_all"],
         waiting_late=counted["late"],
         counts=counts(here, "running", "late", "proposals", now=now),
         soon=told(part(soon, 0, FEW).values_list(*SHOWN), now=now),
