@@ -16,7 +16,8 @@ from mulin.apps.voice.actions import clocks, intake, judging
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.lateness import STEPS
-from mulin.core.access.actions import issue_card, sign_in_by_card
+from mulin.core.access.actions import issue_card
+from mulin.core.access.actions.cards import resident_login
 from mulin.core.access.viewers import viewer_of
 from mulin.core.gate import PASSER_BY
 from mulin.core.notifications import actions as notifications
@@ -207,7 +208,7 @@ def passing_word(stage: Stage, start: datetime) -> Play:
 
 
 def give_cards(stage: Stage, told: Sequence[Story], *, now: datetime) -> None:
-    """A neighbour card for the first who writes from home in some communities; she comes in with it once."""
+    """A neighbour card for the first who writes from home in some communities."""
     for story in told:
         said = story.first
         if said.channel == "web" and said.speaker and said.community in CARDS:
@@ -215,8 +216,8 @@ def give_cards(stage: Stage, told: Sequence[Story], *, now: datetime) -> None:
             if any(community == said.community for community, _ in stage.cards):
                 continue
             worker = stage.cast.worker(said.community, 0)
-            issued = issue_card(stage.person(said), by=worker, now=now, pin=CARDS[said.community])
-            login = sign_in_by_card(issued.card, pin=issued.pin, now=now)
+            issue_card(stage.person(said), by=worker, now=now, pin=CARDS[said.community])
+            login = resident_login(stage.person(said), now=now)
             stage.cards[name] = viewer_of(login, today=local_day(now))
             stage.done += 1
 
