@@ -41,20 +41,18 @@ def seal_day(day: date, *, now: datetime) -> Day:
     A sealed day is given back as it is. Days are sealed in order; earlier open days are not made up for.
     """
     with transaction.atomic():
-        done = Day.objects.filter(date=day).first()
-        if done is not None:
-            return done
-        heads = {
-            chain.name: {"seq": chain.seq, "head": chain.head}
-            for chain in Chain.objects.select_for_update().order_by("pk")
-        }
+        chains = Chain.objects.select_for_update().order_by("pk").values_list("name", "seq", "head")
+        heads = {name: {"seq": seq, "head": head} for name, seq, head in chains}
+        before = Day.objects.filter(date__lte=day).order_by("-date").first()
+        if before and before.date == day:
+            return before
         if REGISTER in heads:
             last = Entry.objects.filter(at__lt=end_of(day)).order_by("-seq").values_list("seq", "hash").first()
             seq, head = last or (0, canon.GENESIS)
             heads[REGISTER] = {"seq": seq, "head": head}
-        before = Day.objects.filter(date__lt=day).order_by("-date").values_list("code", flat=True).first() or ""
         text = canon.dumps(heads)
-        return Day.objects.create(date=day, heads=text, code=canon.code(day_text(day, text, before)), sealed_at=now)
+        code = canon.code(day_text(day, text, before.code if before else ""))
+        return Day.objects.create(date=day, heads=text, code=code, sealed_at=now)
 
 
 def seal_until(today: date, *, now: datetime) -> list[Day]:

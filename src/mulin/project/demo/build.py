@@ -36,12 +36,13 @@ class DemoIsWrong(RuntimeError):  # noqa: N818 - named by what it is
 
 @dataclass(frozen=True)
 class Options:
-    """What to build; `communities` limits the stories (for tests)."""
+    """What to build; `communities` limits the stories (for tests), `verify` runs every check in the end."""
 
     today: date
     seed: int = SEED
     residents: int = RESIDENTS
     communities: Collection[str] | None = None
+    verify: bool = True
 
 
 @dataclass(frozen=True)
@@ -134,10 +135,10 @@ def fill(options: Options, *, progress: Progress = _quiet) -> Built:
         now = midnight(options.today) + year.MORNING
         idempotency.claim(MARK, now=now)
         idempotency.settle(MARK, built.text)
-    progress("核对台账 · verifying", 94)
-    wrong = list(checks.findings())
-    if wrong:
-        raise DemoIsWrong("\n".join(f"{finding.where}: {finding.what}" for finding in wrong[:20]))
+    if options.verify:
+        progress("核对台账 · verifying", 94)
+        if wrong := list(checks.findings()):
+            raise DemoIsWrong("\n".join(f"{finding.where}: {finding.what}" for finding in wrong[:20]))
     progress("好了 · done", 100)
     return built
 

@@ -106,14 +106,16 @@ def _build(args: argparse.Namespace) -> None:
 
     began = time.monotonic()
     today = year.latest_morning(timezone.now())
-    options = build.Options(local_day(today), seed=args.seed, residents=args.residents)
+    # A demo that is served is verified by its worker at once, as last night's job.
+    options = build.Options(local_day(today), seed=args.seed, residents=args.residents, verify=args.no_serve)
     built = build.build(options, progress=_bar if sys.stderr.isatty() else _mute)
     if sys.stderr.isatty():
         sys.stderr.write("\r" + " " * 78 + "\r")
     seconds = time.monotonic() - began
+    checked, done = ("核对无误，", "Built and verified") if options.verify else ("", "Built")
     _say(
-        f"演示建好了：{built.residents} 位居民，{built.actions} 次办理，核对无误，用了 {seconds:.0f} 秒。\n"
-        f"Built and verified: {built.residents} residents, {built.actions} actions, {seconds:.0f} s."
+        f"演示建好了：{built.residents} 位居民，{built.actions} 次办理，{checked}用了 {seconds:.0f} 秒。\n"
+        f"{done}: {built.residents} residents, {built.actions} actions, {seconds:.0f} s."
     )
 
 

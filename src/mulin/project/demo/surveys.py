@@ -176,14 +176,14 @@ def _ask(stage: Stage, number: str, questions: Sequence[Question], days: range) 
 
 
 def needs(stage: Stage) -> Play:
-    """What the street needs: a sample of 450 households, closed and published."""
+    """What the street needs: a sample of 300 households, closed and published."""
     office, street = stage.cast.office(0), stage.ground.street
     now = _at(stage, 249, 545)
     yield now
     _figures(stage, office, now)
     words = ("街坊们需要什么", "定明年先办什么。结果公布，开会一件一件议。")
     number = _prepare(stage, street, by=office, now=now, words=words, asked=NEEDS, days=(250, 264))
-    sampling.announce(number=number, seed="桂花开了满街香", total=450, fixed=False, by=office, now=now)
+    sampling.announce(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
     now = _at(stage, 250, 541)
     yield now
     sampling.draw(number=number, by=office, now=now)

@@ -58,7 +58,7 @@ EVERYDAY = Path(__file__).parent / "everyday"
 CARDS = {"GH": "472905", "XZ": "815037", "YX": "260491"}  # one resident each holds a card with this PIN
 MORNING = timedelta(hours=7, minutes=30)
 AFTER_MIDNIGHT = timedelta(minutes=1)
-EVERY = 14  # nights between two whole ticks; in as many last nights each one is whole
+EVERY, LAST = 28, 7  # nights between two whole ticks; last nights that all get a whole one
 
 Play = Iterator[datetime]
 
@@ -95,7 +95,7 @@ class Clock:
             night = midnight(local_day(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
             self.now = night
             left = (self.today - local_day(night)).days
-            if left < EVERY or left % EVERY == 0 or left == YEAR - 1:
+            if left < LAST or left % EVERY == 0 or left == YEAR - 1:
                 tick(night)
             else:
                 short_night(night)
