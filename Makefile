@@ -58,6 +58,7 @@ $(VENV)/bin/python:
 	  echo '  apt-get install python3-venv'; exit 1; }
 	$(PYTHON) -m venv $(VENV)
 $(VENV)/run: requirements/run.lock | $(VENV)/bin/python
+	@$(BIN)/python -m compileall -qq src &  # on the other core, while pip works
 	$(PIP) -r $<
 	@$(BIN)/python -m pip uninstall -qq --yes mulin  # a copy left by `make install` would hide the checkout
 	@$(BIN)/python tools/link.py

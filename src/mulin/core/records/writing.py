@@ -22,9 +22,10 @@ from mulin.core.records.numbering import next_number, next_numbers
 
 REGISTER = "register"
 
-# Every action asks these two, so they are put together once; each use filters a copy.
+# Every action asks these, so they are put together once; each use filters a copy.
 _LINES = Entry.objects.order_by("seq").values_list("verb", "actor", "on_behalf_of", "at", "payload")
 _HEAD = Chain.objects.filter(name=REGISTER)
+_LOCKED_HEAD = _HEAD.select_for_update().values_list("seq", "head")
 
 
 @dataclass(frozen=True)
@@ -151,7 +152,7 @@ class Writer:
 
 def _lock_head() -> tuple[int, str]:
     """Number and hash of the register's last entry, locked until the transaction ends."""
-    for found in _HEAD.select_for_update().values_list("seq", "head"):
+    for found in _LOCKED_HEAD.all():
         return found
     chain, _made = Chain.objects.select_for_update().get_or_create(name=REGISTER, defaults={"head": canon.GENESIS})
     return chain.seq, chain.head

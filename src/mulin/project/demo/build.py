@@ -19,7 +19,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
 from mulin.core.records.days import midnight
 from mulin.core.records.models import Once
-from mulin.project.demo import cast, diaries, layout, neighbourhood, people, stories, units, ways, year
+from mulin.project.demo import articles, cast, diaries, layout, neighbourhood, people, stories, units, ways, year
 from mulin.project.demo.chance import repeatable
 from mulin.project.demo.telling import Stage
 
@@ -93,6 +93,14 @@ def told(options: Options) -> list[stories.Story]:
     both = (*stories.load(), *year.running())
     chosen = options.communities
     return [story for story in both if chosen is None or story.first.community in chosen]
+
+
+def photos(options: Options) -> Iterator[tuple[str, str]]:
+    """Caption and salt of the photos that stories and articles will ask for."""
+    for story in told(options):
+        yield from ((step.text("photo"), story.key) for step in story.steps if step.text("photo"))
+    for raw in articles.load():
+        yield from ((caption, "") for caption in raw.get("photos", ()))
 
 
 def fill(options: Options, *, progress: Progress = _quiet) -> Built:

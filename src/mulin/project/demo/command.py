@@ -102,12 +102,13 @@ def _build(args: argparse.Namespace) -> None:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.records.days import local_day  # noqa: PLC0415
-    from mulin.project.demo import build, year  # noqa: PLC0415
+    from mulin.project.demo import build, pictures, year  # noqa: PLC0415
 
     began = time.monotonic()
     today = year.latest_morning(timezone.now())
     # A demo that is served is verified by its worker at once, as last night's job.
     options = build.Options(local_day(today), seed=args.seed, residents=args.residents, verify=args.no_serve)
+    pictures.draw_ahead(build.photos(options))
     built = build.build(options, progress=_bar if sys.stderr.isatty() else _mute)
     if sys.stderr.isatty():
         sys.stderr.write("\r" + " " * 78 + "\r")

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import io
 import random
+import signal
+from collections.abc import Iterable
+from concurrent.futures import Future, ProcessPoolExecutor
 
 from PIL import Image, ImageDraw
 
@@ -12,6 +15,7 @@ from mulin.project.demo import things_outdoors as outdoors
 from mulin.project.demo.drawing import GLOW, Brush, Thing
 
 SIZE = (1600, 1200)  # drawn twice as large as it is kept
+_ahead: dict[tuple[str, str], Future[bytes]] = {}
 
 # what a caption names, and what is drawn for it; longer words first where one contains the other
 THINGS: tuple[tuple[str, Thing], ...] = (
@@ -124,8 +128,20 @@ def _ground(b: Brush, caption: str) -> float:
     return 1010
 
 
+def draw_ahead(wanted: Iterable[tuple[str, str]]) -> None:
+    """Let a second process draw the photos of these captions and salts. It ends when it has drawn them."""
+    pool = ProcessPoolExecutor(1, initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN))
+    _ahead.update({one: pool.submit(_draw, *one) for one in wanted})
+    pool.shutdown(wait=False)
+
+
 def photo(caption: str, salt: str = "") -> bytes:
     """The photo of a caption as JPEG; the same caption and salt give the same bytes."""
+    drawn = _ahead.pop((caption, salt), None)
+    return drawn.result() if drawn else _draw(caption, salt)
+
+
+def _draw(caption: str, salt: str) -> bytes:
     chance = random.Random(f"{salt} {caption}")  # noqa: S311
     image = Image.new("RGB", SIZE)
     b = Brush(image, ImageDraw.Draw(image), chance)
