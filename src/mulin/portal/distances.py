@@ -31,6 +31,7 @@ from mulin.core.records.queries import latest_day
 from mulin.engines.typeset import Block, Heading, Paragraph, Point, Points, Poster
 from mulin.portal.addresses import address
 from mulin.portal.distance_words import Part, Told, amount, joined, month_name, parts
+from mulin.portal.page_cache import cached_page
 
 ROWS = 20
 UNTOLD = "-"
@@ -69,6 +70,7 @@ def _door(request: Request, told: Told, place: Place) -> tuple[str, str] | None:
 
 
 @page(everybody=True)
+@cached_page
 def distances(request: Request) -> HttpResponse:
     """Eight sentences about the sub-district or one community."""
     context: dict[str, object] = {"title": TITLE, "nobody_typed": NOBODY_TYPED}

@@ -93,7 +93,7 @@ class File:
         rows = Occasion.objects.filter(activity__in=list(owners)).annotate(helping=_HELPING, helped=_HELPED)
         return [
             Slot(row, owners[row.activity_id], row.helping, row.helped, not row.cancelled and row.ends_at > self.now)
-            for row in rows.select_related("room").order_by("starts_at", "pk")
+            for row in sorted(rows.select_related("room"), key=lambda row: (row.starts_at, row.pk))
         ]
 
     @cached_property
