@@ -7,6 +7,7 @@ from datetime import date, datetime, timedelta
 from typing import cast
 
 import pytest
+from django.core.cache import cache
 from django.db.models import Q, QuerySet
 
 from mulin.apps.voice.actions import answering
@@ -17,6 +18,7 @@ from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct
+from mulin.core.places.models import Place
 from mulin.core.records import owed
 from mulin.core.records.days import midnight
 from tests.apps.surveys import surveys
@@ -39,6 +41,16 @@ def test_today_shows_the_oldest_of_a_kind_and_leads_to_the_rest() -> None:
     assert "刷墙" not in today
     assert "刷墙" in worker.get(rest).text
     assert "没有等您办的事" in signed_in("yx-worker", "worker", world.yx).get(rest).text
+
+
+def test_a_task_names_its_community_in_english() -> None:
+    world = build()
+    Place.objects.filter(pk=world.gh.pk).update(name_en="Osmanthus")
+    cache.clear()
+    secretary = signed_in("gh-colleague", "secretary", world.gh)
+    assert f">{world.gh.name}</a> " in secretary.get("/desk/tasks/").text
+    secretary.cookies["language"] = "en"
+    assert ">Osmanthus</a> " in secretary.get("/desk/tasks/").text
 
 
 def test_news_to_pass_on_is_one_task_until_it_is_told() -> None:

@@ -23,6 +23,7 @@ from mulin.core.fields import Dated
 from mulin.core.groups.queries import NAMES
 from mulin.core.language import in_english
 from mulin.core.places import opening_hours_parser
+from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.records.calendar import missing_years
 from mulin.core.records.numbering import PATTERN as NUMBER
 from mulin.engines.text.showing import Piece
@@ -180,6 +181,12 @@ def minutes(value: int | None) -> str:
 def of_unit(name: str) -> str:
     """A unit that was written down by name, in the visitor's language."""
     return NAMES.title(name)
+
+
+@register.filter
+def of_place(name: str) -> str:
+    """A place that was written down by name, in the visitor's language."""
+    return PLACE_NAMES.title(name)
 
 
 @register.simple_tag(takes_context=True)
