@@ -1,4 +1,6 @@
-PYTHON  ?= python3
+VERSION := -c 'import sys, ensurepip; print(sys.version_info[:2])'
+# Of two Pythons of one version take the distribution's: it is built with optimisations, which pyenv leaves out.
+PYTHON  ?= $(shell [ "$$(/usr/bin/python3 $(VERSION) 2>/dev/null)" = "$$(python3 $(VERSION) 2>&1)" ] && echo /usr/bin/)python3
 VENV    := .venv
 BIN     := $(VENV)/bin
 PIP     := $(BIN)/python -m pip --disable-pip-version-check install --quiet --no-compile --require-hashes  # python compiles what it imports, when it does
