@@ -34,7 +34,7 @@ def test_slips_come_out_as_one_walks_and_the_nameless_can_wait(world: World) -> 
     page = worker.post("/desk/slips/", {**run, "named_only": "on"}).content.decode()
     assert re.findall(r'class="number">([^<]+)', page) == [low, high]
     assert Voice.objects.get(thread__number=low).place.name in page
-    assert "楼道灯坏了三天" in page
+    assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', page) == ["楼道灯坏了三天", "反映问题"]
     assert not {word for word in ("不敢下楼", "王大爷") if word in page}
     assert Voice.objects.get(slip_printed_at=None).thread.number == nameless
 

@@ -22,12 +22,16 @@ def door_of(voice: Voice) -> str:
 
 
 def subjects(voices: Sequence[Voice]) -> dict[int, str]:
-    """What each is about, for the outside of its slip: its matter's public title, else a clause that names nobody."""
+    """What each is about, for the outside of its slip: its matter's public title, else a clause that names nobody.
+
+    Where the words have no such clause, or were erased, only their kind is told.
+    """
     links = VoiceLink.objects.filter(voice__in=voices, undone_at=None).order_by("pk")
     public = dict(links.values_list("voice", "matter__title"))
     return {
         voice.pk: public.get(voice.pk)
         or titles.suggested(voice.words.text, (voice.speaker_name, voice.speaker.name if voice.speaker else ""))
+        or voice.get_kind_display()
         for voice in voices
     }
 
