@@ -87,6 +87,8 @@ def windows(browser: Browser) -> Iterator[Callable[..., Page]]:
             )
             made[size, script] = context, context.new_page()
         context, page = made[size, script]
+        if "/count/" in page.url:  # a seat that polls without its cookie reloads, and aborts the test's next `goto`
+            page.goto("about:blank")
         context.clear_cookies()
         jar = {"size": size, **(cookies or {})}
         context.add_cookies([{"name": name, "value": value, "url": server.url} for name, value in jar.items()])
