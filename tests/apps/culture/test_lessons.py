@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import gc
 import io
 import json
 import subprocess
+import threading
 from pathlib import Path
 from typing import Any
 
@@ -107,7 +109,11 @@ def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: st
 
 
 @pytest.mark.usefixtures("bare")
-def test_without_a_proxy_there_is_text_and_sound_in_slices(world: World, number: str) -> None:
+def test_without_a_proxy_there_is_text_and_sound_in_slices(
+    world: World, number: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    gc.collect()  # a download that a sweep over all addresses never read still has its turn
+    monkeypatch.setattr("mulin.apps.culture.views.lessons._downloads", threading.BoundedSemaphore(1))
     uploaded(world, number, mp4(b"avc1"))
     uploaded(world, number, MP3)
     reader, page = Client(), f"/lessons/{number}/"
