@@ -56,7 +56,7 @@ def _step(line: Line) -> str:
 
 def drafts(voices: Iterable[Voice]) -> list[Draft]:
     """One for each speaker, under the number of the first thing she said: news reaches a person once."""
-    rows = list(voices)
+    rows = sorted(voices, key=lambda voice: voice.pk)
     known = registered_as(rows)
     first: dict[object, Draft] = {}
     for voice in rows:
@@ -69,7 +69,7 @@ def drafts(voices: Iterable[Voice]) -> list[Draft]:
 
 def _behind(matter: int) -> list[Voice]:
     """The voices a matter stands on, with what `drafts` reads of them."""
-    return sorted(STANDING.filter(links__matter_id=matter, links__undone_at=None), key=lambda voice: voice.pk)
+    return list(STANDING.filter(links__matter_id=matter, links__undone_at=None))
 
 
 def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
