@@ -19,6 +19,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
 from mulin.core.records.days import midnight
 from mulin.core.records.models import Once
+from mulin.project.collecting import seldom_collecting
 from mulin.project.demo import articles, cast, diaries, layout, neighbourhood, people, stories, units, ways, year
 from mulin.project.demo.chance import repeatable
 from mulin.project.demo.telling import Stage
@@ -197,13 +198,11 @@ def _forget(database: Path, files: Path) -> None:
 @contextmanager
 def unswept() -> Iterator[None]:
     """Look for garbage seldom: a year makes much that is gone at once, and what stays is looked through each time."""
-    before = gc.get_threshold()
     gc.freeze()
-    gc.set_threshold(200_000, *before[1:])
     try:
-        yield
+        with seldom_collecting():
+            yield
     finally:
-        gc.set_threshold(*before)
         gc.unfreeze()
 
 
