@@ -67,12 +67,16 @@ MODULES = {
     "mulin.project.imports.holdings": "personal_data",
     "mulin.project.serving.keeping": "supervisor",
 }
-# Actions, queries and rules that left `voice` for an app of their own.
+# Actions, queries and rules that left `voice` for an app of their own, or joined another module of it.
 MOVED = {
     "mulin.apps.voice.actions.brief": "mulin.apps.reports.actions.brief",
     "mulin.apps.voice.actions.diary": "mulin.apps.diary.actions.entries",
     "mulin.apps.voice.actions.diary_handover": "mulin.apps.diary.actions.handover",
+    "mulin.apps.voice.actions.handover": "mulin.apps.voice.actions.answering",
     "mulin.apps.voice.actions.month": "mulin.apps.reports.actions.month",
+    "mulin.apps.voice.actions.retyping": "mulin.apps.voice.actions.mistaken",
+    "mulin.apps.voice.actions.speaker": "mulin.apps.voice.actions.intake",
+    "mulin.apps.voice.actions.splitting": "mulin.apps.voice.actions.joining",
     "mulin.apps.voice.actions.survey": "mulin.apps.surveys.actions.running",
     "mulin.apps.voice.actions.survey_answers": "mulin.apps.surveys.actions.answers",
     "mulin.apps.voice.actions.survey_changes": "mulin.apps.surveys.actions.changes",

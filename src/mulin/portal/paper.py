@@ -7,7 +7,7 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice import forms_on_paper
+from mulin.apps.voice import paper
 from mulin.apps.voice.models import Sheet
 from mulin.core.pages import Request, page
 from mulin.engines import typeset
@@ -17,7 +17,7 @@ FORMS = {"say": Sheet.Form.SAY, "judge": Sheet.Form.JUDGE, "own": Sheet.Form.OWN
 
 def _form(request: Request, name: str) -> typeset.Form:
     form = FORMS[name]
-    return forms_on_paper.blank(request, form) if form else _my_data(request)
+    return paper.blank(request, form) if form else _my_data(request)
 
 
 def _my_data(request: Request) -> typeset.Form:
@@ -43,7 +43,7 @@ def _my_data(request: Request) -> typeset.Form:
         ],
         link=request.build_absolute_uri(reverse("access:requests")),
         code="ML-3",
-        **forms_on_paper.frame(),
+        **paper.frame(),
     )
 
 

@@ -25,7 +25,7 @@ from mulin.apps.reports.models import MonthNote
 from mulin.apps.reports.queries import month as counting
 from mulin.apps.reports.queries.month_report import report
 from mulin.apps.reports.rules.month import LONGEST_NOTE
-from mulin.apps.voice.actions import elsewhere, intake, joining
+from mulin.apps.voice.actions import intake, joining, whereabouts
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.month import Month, read
@@ -76,7 +76,7 @@ def test_a_month_that_is_over_stays_when_a_voice_goes_to_another_community(world
         return figure, counting.rows("heard", month, "", now=later(days=days)).count()
 
     assert heard("BG/GH/", 40) == (1, 1)
-    elsewhere.hand_to(
+    whereabouts.hand_to(
         number=slip.voice.thread.number, community=world.yx, text="那边的灯", by=world.worker, now=later(days=41)
     )
     assert (heard("BG/GH/", 42), heard("BG/YX/", 42)) == ((1, 1), (0, 0))

@@ -12,7 +12,7 @@ from mulin.apps.reports.actions import topics
 from mulin.apps.reports.queries import month
 from mulin.apps.reports.queries.overview import overview
 from mulin.apps.voice.actions import intake, mistaken
-from mulin.apps.voice.actions.speaker import Speaker
+from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import requests, voices
 from mulin.apps.voice.queries.rates import Narrow

@@ -7,7 +7,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import answering, intake
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.rules import titles
+from mulin.apps.voice.rules.words import suggested
 from mulin.core.access.viewers import SLIPS
 from tests.browsers import signed_in
 from tests.project.homes import settle
@@ -56,7 +56,7 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     ],
 )
 def test_a_suggested_title_names_nobody(words: str, title: str) -> None:
-    assert titles.suggested(words, ["王桂芳"]) == title
+    assert suggested(words, ["王桂芳"]) == title
 
 
 def test_promise_and_result_stand_above_the_question(client) -> None:

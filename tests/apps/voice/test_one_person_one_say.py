@@ -10,10 +10,10 @@ from django.http import Http404
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, joining, judging, slips, speakers, splitting
+from mulin.apps.voice.actions import answering, intake, joining, judging, slips, speakers
 from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.speaker import Speaker
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import voices
 from mulin.core.access.models import Login
@@ -270,7 +270,7 @@ def test_followers_and_speakers_stay_what_they_are_when_matters_merge_and_split(
     back = Matter.objects.get(thread__number=first)
     assert (back.speaker_count, back.follower_count) == (2, 0)
     late = joined_by_phone(world, first).voice.thread.number
-    new = splitting.split(
+    new = joining.split(
         number=first, voices=[again, late], title="门", description="门坏了", category="property", klass="ordinary",
         reason="说的是门", by=world.worker, now=later(hours=6),
     )  # fmt: skip

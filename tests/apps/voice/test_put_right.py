@@ -9,7 +9,7 @@ from django.http import Http404
 from django.utils import timezone
 
 from mulin.apps.voice.actions import attributing, intake, judging
-from mulin.apps.voice.actions.speaker import Speaker
+from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.whereabouts import written
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.queries.voices import to_ask

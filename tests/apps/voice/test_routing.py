@@ -13,11 +13,11 @@ from django.utils import translation
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.voice.actions import answering, handover, intake, matters
+from mulin.apps.voice.actions import answering, intake, matters
 from mulin.apps.voice.actions.routes import add_route, end_route
 from mulin.apps.voice.models import Matter, Route
-from mulin.apps.voice.queries import asking, routes
 from mulin.apps.voice.queries import categories as known
+from mulin.apps.voice.queries import routes
 from mulin.apps.voice.queries.timeline import story
 from mulin.apps.voice.rules.routing import choose
 from mulin.core.groups.queries import units_for
@@ -166,9 +166,9 @@ def test_whatever_language_a_worker_reads_the_register_keeps_the_same(world: Wor
 
 def test_an_entry_of_before_shows_the_text_it_holds() -> None:
     with translation.override("en"):
-        assert asking.told("按分工表：桂花新村社区的噪音归物业（街道会议）").startswith("按分工表")
-    assert asking.told("") == ""
-    assert "GH-2026-000002-9" in asking.told(asking.by_meeting("GH-2026-000002-9"))
+        assert routes.told("按分工表：桂花新村社区的噪音归物业（街道会议）").startswith("按分工表")
+    assert routes.told("") == ""
+    assert "GH-2026-000002-9" in routes.told(routes.by_meeting("GH-2026-000002-9"))
 
 
 def accepted(world: World) -> str:
@@ -198,17 +198,17 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
     end = get(number).due_at
     with pytest.raises(Refusal, match="先接的负责到底"):
         matters.ask(number=number, unit=world.water, by=world.worker, now=later(hours=2))
-    handover.hand_over(number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2))
+    answering.hand_over(number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2))
     assert (get(number).holder, get(number).due_at) == (world.property, end)
     assert "对方答应以前，还由桂花新村物业负责" in story(get(number).thread)[-1].what
     for nobody in (world.unit, world.stranger):
         with pytest.raises((Refusal, Http404)):
-            handover.answer_handover(number=number, agreed=True, text="", by=nobody, now=later(hours=3))
+            answering.answer_handover(number=number, agreed=True, text="", by=nobody, now=later(hours=3))
     assert get(number).holder == world.property
-    handover.answer_handover(number=number, agreed=False, text="是户内的管", by=world.water_unit, now=later(hours=3))
+    answering.answer_handover(number=number, agreed=False, text="是户内的管", by=world.water_unit, now=later(hours=3))
     assert (get(number).holder, get(number).handover) == (world.property, "")
-    handover.hand_over(number=number, unit=world.water, text="看过了，是总管", by=world.unit, now=later(hours=4))
-    handover.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
+    answering.hand_over(number=number, unit=world.water, text="看过了，是总管", by=world.unit, now=later(hours=4))
+    answering.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
     assert (get(number).holder, get(number).phase, get(number).due_at) == (world.water, "accepted", end)
     with pytest.raises(Http404):
         answering.promise(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
@@ -217,7 +217,7 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
 
 def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world: World) -> None:
     number = accepted(world)
-    handover.hand_over(number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2))
+    answering.hand_over(number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2))
     client = signed_in("unit-water", None, world.street)
     assert number in client.get("/unit/").content.decode()
     page = client.get(f"/unit/matter/{number}/").content.decode()
@@ -225,6 +225,6 @@ def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world
     answering.promise(number=number, what="先堵上", due=TODAY + timedelta(days=1), by=world.unit, now=later(hours=3))
     assert get(number).handover == ""
     with pytest.raises(Refusal):
-        handover.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=4))
+        answering.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=4))
     assert number not in client.get("/unit/").content.decode()
     assert not list(checks.findings())

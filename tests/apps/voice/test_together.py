@@ -8,10 +8,10 @@ import pytest
 from django.http import Http404
 from django.test import Client
 
-from mulin.apps.voice.actions import answering, intake, joining, judging, splitting
+from mulin.apps.voice.actions import answering, intake, joining, judging
 from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.speaker import Speaker
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.rules.matter import Phase
@@ -39,7 +39,7 @@ def split(world: World, number: str, moving: list[str], **more: object) -> Matte
         "now": later(days=2),
         **more,
     }
-    return splitting.split(number=number, **given)
+    return joining.split(number=number, **given)
 
 
 def three(world: World) -> tuple[str, str, str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.voice.actions import answering, handover, intake, matters, unaccepting
+from mulin.apps.voice.actions import answering, intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Channel, Matter
 from mulin.core.notifications import actions as notifications
@@ -35,7 +35,7 @@ def test_the_unit_is_asked_as_before(world: World, number: str, *, heard: bool) 
     due = answering.accept(number=number, by=world.worker, now=later(minutes=1)).due_at
     if heard:
         notifications.told(numbers=[number], reached=True, by=world.worker, now=later(minutes=2))
-    assert unaccepting.take_back(number=number, by=world.colleague, now=later(minutes=10)) == heard
+    assert answering.take_back(number=number, by=world.colleague, now=later(minutes=10)) == heard
     assert Matter.objects.values_list("phase", "due_at").get() == ("asked", due)
     assert "归他们管" not in news()
     assert ("记错了" in news()) == heard
@@ -45,19 +45,19 @@ def test_the_unit_is_asked_as_before(world: World, number: str, *, heard: bool) 
 def test_not_late_not_over_the_units_head_and_not_once_work_began(world: World, number: str) -> None:
     answering.accept(number=number, by=world.unit, now=NOON)
     with pytest.raises(Refusal, match="十分钟"):
-        unaccepting.take_back(number=number, by=world.unit, now=later(minutes=10))
+        answering.take_back(number=number, by=world.unit, now=later(minutes=10))
     with pytest.raises(Refusal, match="他们自己"):
-        unaccepting.take_back(number=number, by=world.worker, now=NOON)
+        answering.take_back(number=number, by=world.worker, now=NOON)
     answering.report(number=number, text="灯泡买了", by=world.unit, now=NOON)
     with pytest.raises(Refusal, match="新的一步"):
-        unaccepting.take_back(number=number, by=world.unit, now=NOON)
+        answering.take_back(number=number, by=world.unit, now=NOON)
 
 
 def test_a_handover_returns_to_who_offered_it(world: World, number: str) -> None:
     answering.accept(number=number, by=world.unit, now=NOON)
-    handover.hand_over(number=number, unit=world.water, text="", by=world.unit, now=NOON)
-    handover.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(days=1))
-    unaccepting.take_back(number=number, by=world.water_unit, now=later(days=1))
+    answering.hand_over(number=number, unit=world.water, text="", by=world.unit, now=NOON)
+    answering.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(days=1))
+    answering.take_back(number=number, by=world.water_unit, now=later(days=1))
     matter = Matter.objects.get()
     assert (matter.holder, matter.handover) == (world.property, str(world.water.uuid))
     assert not list(checks.findings())

@@ -10,7 +10,7 @@ from django.http import HttpResponse
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, elsewhere, intake, judging, matters, whereabouts
+from mulin.apps.voice.actions import answering, intake, judging, matters, whereabouts
 from mulin.apps.voice.actions.photos import HERS, Photo
 from mulin.apps.voice.actions.whereabouts import Where
 from mulin.apps.voice.models import Commitment, Correction, Evaluation, Matter, Voice
@@ -139,7 +139,7 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
     )
     number, due = slip.voice.thread.number, slip.voice.due_at
     with pytest.raises(Refusal, match="另一个社区"):
-        elsewhere.hand_to(number=number, community=world.gh, text="", by=world.worker, now=later(hours=1))
+        whereabouts.hand_to(number=number, community=world.gh, text="", by=world.worker, now=later(hours=1))
     worker = signed_in("gh-worker", "worker", world.gh)
     sent = worker.post(f"/desk/voice/{number}/elsewhere/", {"community": world.yx.pk, "text": "是银杏里的菜场"})
     assert sent.status_code == 302

@@ -34,7 +34,6 @@ class VoiceConfig(AppConfig):
             learning,
             meetings,
             passing_on,
-            pledges,
             projection,
             speakers,
         )
@@ -63,7 +62,6 @@ class VoiceConfig(AppConfig):
         owed.register()
         owed_urging.register()
         meetings.subscribe()
-        pledges.subscribe()
         speakers.subscribe()
         events.subscribe(events.ConsentWithdrawn, consent.on_consent_withdrawn)
         sources.append(beforehand.sent)

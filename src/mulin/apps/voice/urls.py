@@ -2,10 +2,7 @@
 
 from django.urls import path
 
-from mulin.apps.voice.desk import alike as desk_alike
 from mulin.apps.voice.desk import (
-    attributing,
-    carrying,
     categories,
     exporting,
     hers,
@@ -16,11 +13,12 @@ from mulin.apps.voice.desk import (
     sentences,
     sheets,
     units,
+    who_spoke,
     working,
 )
 from mulin.apps.voice.desk import petitions as petition_desk
-from mulin.apps.voice.views import alike, petitions, photos, rates, recognising, say, slip, threads
-from mulin.apps.voice.views.open311 import addresses
+from mulin.apps.voice.views import alike, petitions, photos, rates, say, slip, threads
+from mulin.apps.voice.views.open311 import endpoints
 
 app_name = "voice"
 urlpatterns = [
@@ -40,13 +38,13 @@ urlpatterns = [
     path("t/<str:number>/", threads.thread, name="thread"),
     path("t/<str:number>/large/", threads.large, name="large"),
     path("t/<str:number>/large.pdf", threads.large_pdf, name="large_pdf"),
-    path("t/<str:number>/carry.pdf", carrying.carried, name="carried"),
+    path("t/<str:number>/carry.pdf", sheets.carried, name="carried"),
     path("slip/", slip.door, name="slip_door"),
     path("slip/<str:number>/", slip.slip, name="slip"),
     path("slip/<str:number>/petition/", petitions.petition, name="petition"),
     path("slip/<str:number>/petition/<int:order>.pdf", petitions.letter, name="petition_letter"),
     path("slip/<str:number>/judge/", slip.judge, name="judge"),
-    path("slip/<str:number>/mine/", recognising.recognise, name="recognise"),
+    path("slip/<str:number>/mine/", alike.recognise, name="recognise"),
     path("slip/<str:number>/more/", slip.more, name="more"),
     path("slip/<str:number>/again/", slip.again, name="again"),
     path("slip/<str:number>/confirm/", slip.own_act, {"what": "confirm"}, name="confirm"),
@@ -55,7 +53,7 @@ urlpatterns = [
     path("slip/<str:number>/withdraw/", slip.own_act, {"what": "withdraw"}, name="withdraw"),
     path("slip/<str:number>/forget/", slip.own_act, {"what": "forget"}, name="forget"),
     path("desk/say/", intake.line, name="intake"),
-    path("desk/alike/", desk_alike.typing, name="desk_alike"),
+    path("desk/alike/", intake.typing, name="desk_alike"),
     path("desk/stack/", intake.new_stack, name="new_stack"),
     path("desk/stack/<uuid:stack>/", intake.stack, name="stack"),
     path("desk/slips/", intake.print_run, name="print_run"),
@@ -65,7 +63,7 @@ urlpatterns = [
     path("desk/paper/<str:code>/", sheets.sheet, name="sheet"),
     path("desk/hers/<str:number>/", hers.hers, name="hers"),
     path("desk/hers/<str:number>/known/", hers.known, name="known"),
-    path("desk/hers/<str:number>/who/", attributing.who, name="who"),
+    path("desk/hers/<str:number>/who/", who_spoke.who, name="who"),
     path("desk/hers/<str:number>/form.pdf", hers.her_sheet, name="her_sheet"),
     path("desk/sentences/", sentences.sentences, name="sentences"),
     path("desk/voices/", working.pile, name="pile"),
@@ -80,7 +78,7 @@ urlpatterns = [
     path("desk/calls/<int:pk>/", judging.call_done, name="call_done"),
     path("desk/phone/<str:number>/", judging.phone, name="phone"),
     path("desk/judge/<str:number>/", judging.judge_for_her, name="judge_desk"),
-    path("desk/judge/<str:number>/undo/", attributing.judged_by_another, name="unjudge"),
+    path("desk/judge/<str:number>/undo/", who_spoke.judged_by_another, name="unjudge"),
     path("desk/routes/", routes.overview, name="routes"),
     path("desk/routes/<uuid:route>/end/", routes.end, name="route_end"),
     path("desk/categories/", categories.overview, name="categories"),
@@ -93,5 +91,5 @@ urlpatterns = [
     path("unit/say/", units.say, name="unit_say"),
     path("unit/matter/<str:number>/", working.unit_matter, name="unit_matter"),
     path("unit/matter/<str:number>/<slug:what>/", working.unit_matter, name="unit_do"),
-    *addresses.urlpatterns,
+    *endpoints.urlpatterns,
 ]

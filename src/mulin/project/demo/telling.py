@@ -8,14 +8,14 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 
-from mulin.apps.voice.actions import answering, clocks, handover, intake, joining, judging, matters
+from mulin.apps.voice.actions import answering, clocks, intake, joining, judging, matters
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.whereabouts import written
 from mulin.apps.voice.models import CallRequest, Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.categories import USUAL
-from mulin.apps.voice.rules.pauses import PAUSES
+from mulin.apps.voice.rules.pausing import PAUSES
 from mulin.core.gate import PASSER_BY, Viewer
 from mulin.core.groups.models import Group, Level
 from mulin.core.groups.queries import officers
@@ -206,12 +206,12 @@ class Telling:
 
     def _step_hand_over(self, step: Step, _beat: Beat) -> None:
         unit, by = self.cast.groups[step.fact["to"]], self._holder()
-        self._keep(handover.hand_over(number=self.number, unit=unit, text=step.text(), by=by, now=self.now))
+        self._keep(answering.hand_over(number=self.number, unit=unit, text=step.text(), by=by, now=self.now))
 
     def _step_take_over(self, step: Step, _beat: Beat) -> None:
         by = self.cast.answering(self.cast.groups[step.fact["to"]], self.turn)
         self.owners.add(self.cast.groups[step.fact["to"]])
-        self._keep(handover.answer_handover(number=self.number, agreed=True, text=step.text(), by=by, now=self.now))
+        self._keep(answering.answer_handover(number=self.number, agreed=True, text=step.text(), by=by, now=self.now))
 
     def _step_assign(self, step: Step, _beat: Beat) -> None:
         unit = self.cast.groups[step.text("to")]

@@ -15,7 +15,7 @@ from typing import Any
 from mulin.apps.voice.actions import clocks, intake, judging
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.rules.lateness import STEPS
+from mulin.apps.voice.rules.clock import STEPS
 from mulin.core.access.actions import issue_card
 from mulin.core.access.actions.cards import resident_login
 from mulin.core.access.viewers import viewer_of

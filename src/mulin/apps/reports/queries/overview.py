@@ -13,8 +13,7 @@ from django.db.models import Count, Q, QuerySet
 from mulin.apps.reports.models import Topic
 from mulin.apps.voice.models import Channel, Matter, Voice
 from mulin.apps.voice.queries import matters, rates
-from mulin.apps.voice.queries.by_place import community
-from mulin.apps.voice.queries.counted import once
+from mulin.apps.voice.queries.counted import community, once
 from mulin.apps.voice.queries.matters import Row, in_state, week_end
 from mulin.apps.voice.queries.rates import Narrow, Three
 from mulin.apps.voice.rules.matter import LIVE

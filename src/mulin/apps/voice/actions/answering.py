@@ -1,4 +1,4 @@
-"""What a unit does: accept or decline, promise, report, deliver, explain, reply, reach the speaker.
+"""What a unit does: accept or decline, promise, report, deliver, explain, reply, hand on, take its yes back.
 
 A worker of the place may record each of these on behalf of the unit; both are kept.
 """
@@ -10,6 +10,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from datetime import date, datetime, timedelta
 
+from django.http import Http404
+from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import promising
@@ -17,20 +19,23 @@ from mulin.apps.voice.actions.clocks import due_day
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.transition import Transition, take
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
+from mulin.apps.voice.rules import matter as rules
+from mulin.apps.voice.rules.accepting import TAKEN_BACK
 from mulin.apps.voice.rules.clock import last_day
-from mulin.apps.voice.rules.judgement import WINDOW_DAYS
 from mulin.apps.voice.rules.promising import NEAREST
 from mulin.apps.voice.rules.relayed import Relayed
+from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.core import gate
 from mulin.core.events import CommitmentDelivered, MatterDelivered, publish
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import office_of_street
-from mulin.core.records import attachments, idempotency
+from mulin.core.notifications import retracting
+from mulin.core.records import attachments, idempotency, way_back
 from mulin.core.records.days import end_of, local_day
 from mulin.core.records.models import Attachment
-from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal
+from mulin.core.records.writing import lines_of, writing
+from mulin.core.refusals import Refusal, need
 
 
 @contextmanager
@@ -247,3 +252,70 @@ def want_call(*, number: str, text: str, by: Viewer, now: datetime, key: str = "
         return CallRequest.objects.create(
             matter=transition.matter, unit=transition.matter.holder, text=what, asked_at=now
         )
+
+
+def _hers(state: rules.Matter, by: Viewer) -> bool:
+    """A worker takes back only what a worker wrote for the unit."""
+    return state.holder in by.groups or bool(state.acceptance and state.acceptance.relayed)
+
+
+def open_until(matter: Matter, viewer: Viewer, now: datetime) -> datetime | None:
+    """Until when she can take it back. The register is read only for a matter that has just changed."""
+    fresh = matter.phase == rules.Phase.ACCEPTED and way_back.until(matter.thread.changed_at, now)
+    state = rules.fold(lines_of(matter.thread)) if fresh and gate.may(viewer, "answer", matter) else None
+    return way_back.until(state.acceptance.at, now) if state and state.acceptance and _hers(state, viewer) else None
+
+
+def take_back(*, number: str, by: Viewer, now: datetime) -> int:
+    """The matter stands as before the yes; returns how many speakers had heard of it and are told again."""
+    with writing(by=by, now=now) as writer:
+        transition = take(writer, number)
+        matter, state = transition.matter, transition.state
+        gate.need(by, "answer", matter)
+        at = way_back.need_in_time(state.acceptance.at if state.acceptance else None, now)
+        need(_hers(state, by), _("这是单位自己答应的，要由他们自己撤回。"))
+        if state.holder not in by.groups:
+            writer.on_behalf_of = f"unit:{state.holder}"
+        names = {"title": matter.title, "unit": matter.holder.name}
+        transition.move(TAKEN_BACK, {"unit": matter.holder.name})
+        transition.settle()
+        with translation.override("zh-hans"):
+            text = _("“%(title)s”：刚才记错了，%(unit)s还没有答应。事情还在办，时限不变。") % names
+        return retracting.retract(retracting.news(number, at), text=text, now=now)
+
+
+def hand_over(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+    """Ask another unit to say yes to taking over; the holder answers for it, and its clock runs, till then."""
+    if not unit.answers or unit.ended_on is not None:
+        raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
+    with writing(by=by, now=now) as writer:
+        transition = take(writer, number)
+        gate.need(by, "answer", transition.matter)
+        if idempotency.claim(key, now=now) is not None:
+            return transition.matter
+        holder = transition.matter.holder
+        if str(holder.uuid) not in by.groups:
+            writer.on_behalf_of = f"unit:{holder.uuid}"
+        fact = {"to": str(unit.uuid), "to_name": unit.name, "holder_name": holder.name, "text": text.strip()[:300]}
+        transition.move("handover_proposed", fact)
+        idempotency.settle(key, number)
+        return transition.settle()
+
+
+def answer_handover(*, number: str, agreed: bool, text: str, by: Viewer, now: datetime) -> Matter:
+    """Take over what another unit wants to hand on, or leave it with whoever received it first."""
+    with writing(by=by, now=now) as writer:
+        transition = take(writer, number)
+        if not transition.state.handover:
+            raise Refusal(_("没有人要转交这件事。"))
+        gate.need(by, "take", transition.matter)
+        if transition.state.handover not in by.groups:
+            if transition.state.holder in by.groups:
+                raise Refusal(_("要对方自己答应，转交的单位不能替它答应。"))
+            writer.on_behalf_of = f"unit:{transition.state.handover}"
+        unit = Group.objects.filter(uuid=transition.state.handover).first()
+        if unit is None:
+            raise Http404
+        fact = {"to": str(unit.uuid), "to_name": unit.name, "level": unit.level, "text": text.strip()[:300]}
+        transition.move("handover_accepted" if agreed else "handover_refused", fact)
+        return transition.settle()

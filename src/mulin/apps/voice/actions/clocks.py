@@ -12,10 +12,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.projection import keep_days
 from mulin.apps.voice.actions.transition import Transition, take
 from mulin.apps.voice.models import Commitment, Matter, ResponseClass
-from mulin.apps.voice.rules import clock, lateness
+from mulin.apps.voice.rules import clock
 from mulin.apps.voice.rules.clock import Allowance
 from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, Phase
-from mulin.apps.voice.rules.pauses import PAUSES
+from mulin.apps.voice.rules.pausing import PAUSES
 from mulin.apps.voice.rules.promising import NEAREST
 from mulin.core import gate
 from mulin.core.events import MatterLate, publish
@@ -137,7 +137,7 @@ def _resume(transition: Transition, now: datetime) -> None:
 
 
 def _running_late(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int]]:
-    late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=len(lateness.STEPS))
+    late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=len(clock.STEPS))
     return late.order_by("pk").values_list("thread__number", "klass", "klass_from", "due_at", "told")
 
 
@@ -166,7 +166,7 @@ def tell_late(*, now: datetime) -> int:
     versions = {(row.code, row.starts_on): row for row in ResponseClass.objects.all()} if late else {}
     steps = 0
     for number, code, version, due, told in late:
-        if lateness.wanted(due, told, _hours(versions[code, version]), now=now):
+        if clock.wanted(due, told, _hours(versions[code, version]), now=now):
             with writing(by=SYSTEM, now=now) as writer:
                 steps += _tell(take(writer, number), now)
     return steps
@@ -196,11 +196,11 @@ def _hours(row: ResponseClass) -> tuple[int, ...]:
 
 def _tell(transition: Transition, now: datetime) -> int:
     state, matter = transition.state, transition.matter
-    if state.phase not in LIVE or not lateness.wanted(state.due, state.told, _hours(version_of(transition)), now=now):
+    if state.phase not in LIVE or not clock.wanted(state.due, state.told, _hours(version_of(transition)), now=now):
         return 0
     step = state.told + 1
-    to = committee_of(matter.place_path) if step == lateness.COMMUNITY else office_of_street()
-    name = to.name + (lateness.LEADERS_OF if step == lateness.LEADERS else "")
+    to = committee_of(matter.place_path) if step == clock.COMMUNITY else office_of_street()
+    name = to.name + (clock.LEADERS_OF if step == clock.LEADERS else "")
     fact = {"step": step, "to": str(to.uuid), "to_name": name, "due": state.due.isoformat() if state.due else ""}
     transition.move("late_told", fact, on_behalf_of="")
     transition.settle()

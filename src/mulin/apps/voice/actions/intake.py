@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from django.utils.translation import gettext as _
@@ -13,15 +14,17 @@ from mulin.apps.voice.actions import passing_on, slips, speakers
 from mulin.apps.voice.actions.consent import check_child, consent
 from mulin.apps.voice.actions.photos import Photo, drop_hers, keep_hers
 from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.speaker import ANONYMOUS, Speaker
 from mulin.apps.voice.actions.taking import for_whom, need_own, refuse_gone, take_voice
 from mulin.apps.voice.actions.whereabouts import LONGEST, NOWHERE, Where, forget_where
 from mulin.apps.voice.models import Channel, Correction, Kind, Posted, Voice
 from mulin.apps.voice.queries.petitions import sealed_in
-from mulin.apps.voice.rules.words import fitting
+from mulin.apps.voice.rules.words import fitting, tidy
 from mulin.core import gate
 from mulin.core.events import VoiceHeard, publish
 from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.people import phone
+from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import community_path
 from mulin.core.records import idempotency
@@ -33,6 +36,38 @@ from mulin.core.refusals import Refusal
 
 HEARING = timedelta(hours=24)  # a worker turns to a new voice within a day; local default
 OLDEST = timedelta(days=365 * 60)  # nobody remembers further back; a year typed wrong is caught
+
+
+@dataclass(frozen=True)
+class Speaker:
+    """Who spoke: a registered person, a unit, or what a passer-by gave of herself (all of it may be empty).
+
+    `phone` is where she can be reached about these words; of a registered person it is kept when it is another one.
+    `through` is who said it for her, as a mother for her son.
+    `home` is her address as it was written, where we know no such door.
+    """
+
+    person: Person | None = None
+    group: Group | None = None
+    name: str = ""
+    phone: str = ""
+    through: Person | None = None
+    home: str = ""
+
+    def called(self) -> tuple[str, str]:
+        """Name and telephone that no registration holds.
+
+        A program or a file that brings the number where the name belongs cannot be asked again: it is put right.
+        """
+        if self.person:
+            registered = phone.digits(self.phone) == phone.digits(self.person.phone)
+            return "", "" if registered else tidy(self.phone)[:40]
+        misplaced = phone.is_one(self.name) and not self.phone
+        name, telephone = ("", self.name) if misplaced else (self.name, self.phone)
+        return tidy(name)[:120], tidy(telephone)[:40]
+
+
+ANONYMOUS = Speaker()
 
 
 def _place_code(path: str) -> str:

@@ -1,4 +1,4 @@
-"""What belongs together: voices join a matter and leave it, matters merge and come apart again.
+"""What belongs together: voices join a matter and leave it; matters merge, come apart again, or are split.
 
 No voice is ever changed by it, nor its slip, nor the moment it was recorded; the oldest voice of a matter governs its
 clock, and a matter that an older one leaves has its own clock back.
@@ -14,9 +14,11 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import judging, marking, passing_on
+from mulin.apps.voice.actions.categories import decide
 from mulin.apps.voice.actions.clocks import deadline, older, version_of
 from mulin.apps.voice.actions.intake import take_voice
-from mulin.apps.voice.actions.opening import join
+from mulin.apps.voice.actions.judging import count_again
+from mulin.apps.voice.actions.opening import begin, join, wording
 from mulin.apps.voice.actions.slips import Slip
 from mulin.apps.voice.actions.transition import Transition, take
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
@@ -25,7 +27,9 @@ from mulin.apps.voice.rules import clock
 from mulin.apps.voice.rules.clock import Allowance
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, UNANSWERED, Phase
 from mulin.core import gate
+from mulin.core.events import MatterOpened, publish
 from mulin.core.gate import Viewer
+from mulin.core.groups.queries import committee_of
 from mulin.core.language import short_day
 from mulin.core.places.queries import community_path
 from mulin.core.records.models import Thread
@@ -298,3 +302,55 @@ def unmerge(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
             judging.count_again(home)
         home.settle()
         return away.settle()
+
+
+def split(
+    *,
+    number: str,
+    voices: Sequence[str],
+    title: str,
+    description: str,
+    category: str,
+    klass: str,
+    reason: str,
+    by: Viewer,
+    now: datetime,
+) -> Matter:
+    """Let some voices of a matter become a matter of their own, under the number of the oldest of them.
+
+    It stands as high as the matter it comes from, and the oldest voice that moves governs its clock. Merging it back
+    undoes the split.
+
+    A voice cannot go if a matter bears its number, if it has judged, or if nobody would stay.
+    """
+    reason = reason.strip()
+    if not reason:
+        raise Refusal(_("请写明为什么要拆开。"))
+    text = wording(title=title, description=description, category=category, klass=klass)
+    with writing(by=by, now=now) as writer:
+        old = take(writer, number)
+        gate.need(by, "matter.open", old.matter)
+        rows = sorted((take_voice(name) for name in sorted({*voices})), key=lambda row: (row.recorded_at, row.pk))
+        if not rows:
+            raise Refusal(_("请勾选要拆出去的民声。"))
+        if Matter.objects.filter(thread__in=[row.thread_id for row in rows]).exists():
+            raise Refusal(_("有一件事就是从其中一条民声立起来的，它不能单独拆出去。"))
+        follow = [row.thread.number for row in rows if row.thread.number in old.state.following]
+        for row in rows:
+            old.move("unlinked", leaving(old, row, reason))
+        first, level = rows[0], old.state.level
+        new = first.thread.number
+        writer.entry(old.matter.thread, "split", {"into": new, "count": len(rows), "reason": reason})
+        part(old.matter, rows, now=now)
+        holder = old.matter.holder if level else committee_of(first.place_path)
+        more = {"follow": follow} if follow else {}
+        transition = begin(writer, rows, text, holder=holder, level=level, out_of=number, reason=reason, **more)
+        for row in rows[1:]:
+            writer.entry(row.thread, "linked_to", {"matter": new})
+            writer.face(row.thread, continues_in=new)
+        decide(transition.matter, category, by=by, now=now)
+        if old.state.phase in JUDGING:
+            count_again(old)
+        old.settle()
+        publish(MatterOpened(new, text.title, transition.matter.place_path, now))
+        return transition.settle()

@@ -1,10 +1,11 @@
-"""Those who spoke judge; nobody else. What follows from it is computed here."""
+"""Judgements of those who spoke, what follows from them, and calls that brought none."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
+from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -14,13 +15,13 @@ from mulin.apps.voice.actions.clocks import deadline, version_of
 from mulin.apps.voice.actions.photos import Photo, keep_hers
 from mulin.apps.voice.actions.taking import for_whom, refuse_gone, take_voice
 from mulin.apps.voice.actions.transition import Transition, take
-from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice
+from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.staff import answers_for_it, on_units_side
 from mulin.apps.voice.queries.voices import known_better
-from mulin.apps.voice.rules.judgement import SAY_AGAIN_DAYS, Verdict, verdict
 from mulin.apps.voice.rules.matter import JUDGING, MEETING_LEVEL, Outcome, Phase
+from mulin.apps.voice.rules.rounds import SAY_AGAIN_DAYS, Verdict, verdict
 from mulin.apps.voice.rules.words import fitting
-from mulin.core import gate
+from mulin.core import gate, language
 from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publish
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import committee_of, office_of_street
@@ -28,7 +29,7 @@ from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.sealed import seal
 from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, need
 
 
 def refuse_writer(ref: str, transition: Transition) -> None:
@@ -254,3 +255,29 @@ def close_windows(*, now: datetime) -> int:
                 transition.settle()
                 closed += 1
     return closed
+
+
+def note_try(
+    *, voice: Voice, declined: bool, again_at: datetime | None, by: Viewer, now: datetime, key: str = ""
+) -> None:
+    """Count a call that brought no judgement. It writes no entry: the register does not say who was rung when.
+
+    Whoever does not want to judge is not rung again; her slip still lets her.
+    """
+    gate.need(by, "voice.judge", voice)
+    with transaction.atomic():
+        if idempotency.claim(key, now=now) is not None:
+            return
+        links = VoiceLink.objects.select_for_update(of=("self",)).select_related("matter")
+        link = links.filter(voice=voice, undone_at=None, matter__phase__in=[*JUDGING]).first()
+        if link is None:
+            raise Refusal(_("这件事现在不等人评，不用再打。"))
+        if again_at and not declined:
+            need(again_at > now, _("再打的时间已经过了，请写以后的时间。"))
+            if (last := link.matter.window_ends) and again_at >= last:
+                raise Refusal(_("过了 %(day)s 就不能再评了，请约在这以前。") % {"day": language.deadline(last)})
+        link.tries = (link.tries or 0) + 1 if link.rung_round == link.matter.round else 1
+        link.rung_round, link.rung_at = link.matter.round, now
+        link.ring_at, link.declined_at = (None, now) if declined else (again_at, None)
+        link.save(update_fields=["rung_round", "tries", "rung_at", "ring_at", "declined_at"])
+        idempotency.settle(key, voice.thread.number)

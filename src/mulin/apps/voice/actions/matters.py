@@ -18,7 +18,7 @@ from mulin.apps.voice.actions.projection import keep_days
 from mulin.apps.voice.actions.transition import Transition, take
 from mulin.apps.voice.actions.whereabouts import LONGEST
 from mulin.apps.voice.models import CallRequest, Matter, Voice
-from mulin.apps.voice.queries.asking import Reason
+from mulin.apps.voice.queries.routes import Reason
 from mulin.apps.voice.rules.matter import HANDING, Phase
 from mulin.apps.voice.rules.promising import NEAREST
 from mulin.apps.voice.rules.words import fitting

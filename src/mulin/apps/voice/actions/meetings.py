@@ -1,26 +1,29 @@
-"""What meetings do to voices and matters: remarks are heard, dispositions and resolutions move a matter, some judge."""
+"""What meetings and elections do to voices and matters: remarks, dispositions, resolutions, appraisals, pledges."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import judging, passing_on
 from mulin.apps.voice.actions.clocks import deadline, version_of
 from mulin.apps.voice.actions.intake import Speaker, record, take_voice
 from mulin.apps.voice.actions.joining import tie
+from mulin.apps.voice.actions.matters import open_matter
 from mulin.apps.voice.actions.promising import commit
-from mulin.apps.voice.actions.transition import Transition, take
-from mulin.apps.voice.actions.unsaid import refuse_doors
+from mulin.apps.voice.actions.transition import Transition, refuse_doors, take
 from mulin.apps.voice.models import Channel, Commitment, Evaluation, Kind, Matter, Voice
-from mulin.apps.voice.queries.asking import by_meeting
+from mulin.apps.voice.queries.routes import by_meeting
 from mulin.apps.voice.queries.staff import answers_for_it, person_answers
 from mulin.apps.voice.rules.matter import ANSWERING, JUDGING, LIVE, Phase
 from mulin.core import events
 from mulin.core.events import (
     CommitmentAppraised,
     MeetingDecided,
+    PledgeMade,
+    PledgeTaken,
     RemarkHeard,
     RemarkNoted,
     ResolutionInForce,
@@ -29,6 +32,7 @@ from mulin.core.events import (
 )
 from mulin.core.gate import Grant, Viewer
 from mulin.core.groups.models import Group
+from mulin.core.groups.queries import committee_of
 from mulin.core.meetings import audience
 from mulin.core.meetings.audience import Recipient, Topics
 from mulin.core.people.models import Person
@@ -196,10 +200,50 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
 
 
 def subscribe() -> None:
-    """Listen to meetings and to what is resolved there."""
+    """Listen to meetings, to what is resolved there, and to elections."""
     events.subscribe(MeetingDecided, on_meeting_decided)
     events.subscribe(RemarkNoted, on_remark_noted)
     events.subscribe(ResolutionInForce, on_resolution_in_force)
     events.subscribe(CommitmentAppraised, on_commitment_appraised)
     events.subscribe(ResolutionRevoked, on_resolution_revoked)
+    events.subscribe(PledgeMade, on_pledge_made)
     audience.register("voice", speakers)
+
+
+def on_pledge_made(event: PledgeMade) -> None:
+    """The voice has no speaker, so the promiser cannot judge it; neighbours who join the matter can.
+
+    A branch that takes no matters leaves its promises to the committee.
+    """
+    group = Group.objects.get(uuid=event.group)
+    owner = group if group.answers else committee_of(group.place_path)
+    by = Viewer(
+        ref=event.by,
+        grants=tuple(Grant(verb, group.place_path) for verb in ("voice.record", "voice.read", "matter.open")),
+    )
+    with writing(by=by, now=event.at) as writer:
+        slip = record(
+            by=by,
+            now=event.at,
+            words=event.what,
+            channel=Channel.TALK,
+            kind=Kind.IDEA,
+            place=group.place,
+            with_slip=False,
+            source_key=f"pledge:{event.pledge}",
+        )
+        number = slip.voice.thread.number
+        open_matter(
+            number=number,
+            title=str(Truncator(event.what).chars(60)),
+            description=f"{event.holder}在选举（{event.election}）时的承诺：{event.what}",
+            category="other",
+            klass="complex",
+            ask=owner if owner.answers and owner != committee_of(group.place_path) else None,
+            by=by,
+            now=event.at,
+        )
+        transition = take(writer, number)
+        commit(transition, name=event.pledge, owner=owner, what=event.what, due=event.due)
+        transition.settle()
+        publish(PledgeTaken(event.pledge, number, event.at))

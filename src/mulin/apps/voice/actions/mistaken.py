@@ -1,12 +1,16 @@
-"""Taking out a voice that should never have been entered: the wrong file was brought in."""
+"""A voice entered by mistake: taken out when the wrong file was imported, typed anew after a slip of the pen."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import datetime
 
+from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
+from mulin.apps.voice.actions.intake import end
+from mulin.apps.voice.actions.slips import Slip
 from mulin.apps.voice.actions.taking import take_voice
 from mulin.apps.voice.models import Voice
 from mulin.core import gate
@@ -36,3 +40,23 @@ def entered_by_mistake(*, number: str, by: Viewer, now: datetime) -> Voice:
         writer.face(voice.thread, state=Voice.State.MISTAKE, due=None)
         search_index.forget(search.VOICE, [voice.pk])
     return voice
+
+
+def retype(*, number: str, record: Callable[[], Slip], by: Viewer, now: datetime) -> Slip:
+    """Take a voice typed wrong out as soon as `record` has written it down anew.
+
+    Refused once somebody has seen it: a slip is out, she confirmed it, or it is being dealt with.
+    """
+    with writing(by=by, now=now) as writer:
+        wrong = take_voice(number)
+        if wrong.recorded_by != by.ref:
+            raise Http404
+        slip = record()
+        anew = slip.voice.thread.number
+        if wrong.thread.continues_in == anew:  # the same button pressed twice
+            return slip
+        if wrong.state != Voice.State.WAITING or wrong.slip_printed_at or wrong.confirmed_at:
+            raise Refusal(_("这条已经印了回执，或者有人在办，不能重打。点开台账号，从“本人来窗口了”补充几句。"))
+        end(writer, wrong, Voice.State.WITHDRAWN, "withdrawn", {"anew": anew})
+        writer.face(wrong.thread, continues_in=anew)
+    return slip

@@ -12,8 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import marking
 from mulin.apps.voice.actions.clocks import deadline, version_on
-from mulin.apps.voice.actions.transition import Transition, take
-from mulin.apps.voice.actions.unsaid import refuse_doors
+from mulin.apps.voice.actions.transition import Transition, refuse_doors, take
 from mulin.apps.voice.actions.whereabouts import LONGEST
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import categories

@@ -15,7 +15,7 @@ from django.utils.functional import Promise
 from django.utils.functional import Promise as LazyText
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.actions import answering, categories, clocks, handover, joining, matters, splitting
+from mulin.apps.voice.actions import answering, categories, clocks, joining, matters
 from mulin.apps.voice.actions.photos import sent
 from mulin.apps.voice.desk import promises, urging
 from mulin.apps.voice.desk.relaying import heard
@@ -38,7 +38,7 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import classes, routes
 from mulin.apps.voice.queries.alike import alike
 from mulin.apps.voice.queries.voices import splittable
-from mulin.apps.voice.rules.handing import HANDING
+from mulin.apps.voice.rules.accepting import HANDING
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -241,7 +241,7 @@ ACTS: dict[str, Act] = {
             "take",
             lambda matter: matter.handover != "",
             _plain(TakeForm),
-            lambda m, d, by, now: handover.answer_handover(
+            lambda m, d, by, now: answering.answer_handover(
                 number=_number(m), agreed=d["agreed"] == "yes", text=d["text"], by=by, now=now
             ),
             main=True,
@@ -253,7 +253,7 @@ ACTS: dict[str, Act] = {
             "answer",
             lambda matter: matter.phase in HANDING and matter.handover == "",
             _handing,
-            lambda m, d, by, now: handover.hand_over(
+            lambda m, d, by, now: answering.hand_over(
                 number=_number(m), unit=d["unit"], text=d["text"], by=by, now=now, key=d["key"]
             ),
         ),
@@ -353,7 +353,7 @@ ACTS: dict[str, Act] = {
             "matter.open",
             lambda matter: matter.voice_count > 1 and matter.phase != Phase.MERGED,
             _splitting,
-            lambda m, d, by, now: splitting.split(number=_number(m), by=by, now=now, **d),
+            lambda m, d, by, now: joining.split(number=_number(m), by=by, now=now, **d),
         ),
         Act(
             "category",

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.categories import EDIT, GO_BACK, set_category, use
 from mulin.apps.voice.actions.learning import KEPT, counts
-from mulin.apps.voice.forms.categories import CategoryForm, NewCategoryForm
+from mulin.apps.voice.forms.rules import CategoryForm, NewCategoryForm
 from mulin.apps.voice.models import Category, Decision, Learnt
 from mulin.apps.voice.queries import categories
 from mulin.core.pages import Request, page

@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import intake, slips
-from mulin.apps.voice.actions.retyping import retype
+from mulin.apps.voice.actions.mistaken import retype
 from mulin.apps.voice.actions.slips import Slip
 from mulin.apps.voice.actions.whereabouts import written
 from mulin.apps.voice.desk.who_spoke import Unclear, who_spoke
@@ -22,8 +22,8 @@ from mulin.apps.voice.forms import LineForm, TokenForm
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.paper import slip_link, slips_pdf
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.alike import alike
-from mulin.apps.voice.queries.slips import door_of, round_of, subjects
+from mulin.apps.voice.queries.alike import READ, alike
+from mulin.apps.voice.queries.sheets import door_of, round_of, subjects
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.actions import door
@@ -235,3 +235,12 @@ def print_run(request: Request) -> HttpResponse:
         (slip, slip_link(request, slip.voice.thread.number), door_of(slip.voice), about[slip.voice.pk]) for slip in made
     ]
     return render(request, "voice/slips.html", {"slips": shown, "paper": width, "post": request.POST})
+
+
+@page(verb="voice.record", get=False, post=True)
+def typing(request: Request) -> HttpResponse:
+    """A part of the line's page; what was typed is looked at and not kept."""
+    viewer = request.viewer
+    path = request.POST.get("community", "")
+    found = alike(request.POST.get("words", "")[:READ], viewer=viewer, path=path, now=timezone.now(), most=3)
+    return render(request, "voice/alike_typing.html", {"alike": found, "public": False})

@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import judging as judging_actions
 from mulin.apps.voice.actions import matters as matter_actions
 from mulin.apps.voice.actions.attributing import TAKEN_DOWN, still_counts
+from mulin.apps.voice.actions.judging import note_try
 from mulin.apps.voice.actions.photos import sent
-from mulin.apps.voice.actions.ringing import note_try
 from mulin.apps.voice.desk import sentences
 from mulin.apps.voice.forms import JudgeForHerForm, WordsForm
 from mulin.apps.voice.forms.judging import SATISFIED, RungForm

@@ -1,4 +1,4 @@
-"""Paper forms: printed with codes of their own, found again by code or photo, typed in by keyboard alone."""
+"""Paper at the desk: forms printed with codes, found by code or photo and typed in; the sheet to take along."""
 
 from __future__ import annotations
 
@@ -18,9 +18,15 @@ from mulin.apps.voice.desk.intake import own_communities, save
 from mulin.apps.voice.desk.who_spoke import Unclear
 from mulin.apps.voice.forms import CodeForm, JudgeSheetForm, OwnSheetForm, PrintForm, SaySheetForm, TokenForm
 from mulin.apps.voice.models import Evaluation, Sheet, Voice
-from mulin.apps.voice.paper import no_font, sheets_pdf
+from mulin.apps.voice.paper import carried_pdf, no_font, sheets_pdf
 from mulin.apps.voice.queries import sheets as queries
+from mulin.apps.voice.queries.from_speakers import from_speakers
+from mulin.apps.voice.queries.matters import (
+    by_number,
+    commitments,
+)
 from mulin.apps.voice.queries.voices import without_slip
+from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import community_path
@@ -192,3 +198,15 @@ def scanned(request: Request, code: str) -> HttpResponse:
     if viewer.can_somewhere("voice.record"):
         return redirect("voice:sheet", code=found[0])
     return redirect("voice:say" if found[1] == Sheet.Form.SAY else "voice:slip_door")
+
+
+@page(everybody=True)
+def carried(request: Request, number: str) -> HttpResponse:
+    """A matter on paper for whoever goes there; nobody else is told that there is one."""
+    viewer = request.viewer
+    matter = by_number(number)
+    if matter is None or not gate.may(viewer, "work", matter):
+        raise Http404
+    told = from_speakers(matter, staff=viewer.can("voice.read", matter.place_path))
+    owed = [row for row in commitments(matter) if not (row.delivered_at or row.dropped_at)]
+    return carried_pdf(matter, told, owed, today=local_day(timezone.now()))

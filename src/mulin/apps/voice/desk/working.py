@@ -15,7 +15,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import elsewhere, intake, joining, unaccepting, whereabouts
+from mulin.apps.voice.actions import answering, intake, joining, whereabouts
 from mulin.apps.voice.actions import matters as matter_actions
 from mulin.apps.voice.desk import relaying, sentences, ticked
 from mulin.apps.voice.desk.acts import ACTS, Act, acts_for, read_already
@@ -23,7 +23,7 @@ from mulin.apps.voice.desk.exporting import matters_saved
 from mulin.apps.voice.forms import ElsewhereForm, LinkForm, LocateForm, OpenForm, TokenForm, WordsForm, apart
 from mulin.apps.voice.matter_body import body
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries import categories, classes, routes, sorting, voices
+from mulin.apps.voice.queries import categories, classes, paging, routes, voices
 from mulin.apps.voice.queries.alike import Alike, alike
 from mulin.apps.voice.queries.categories import Suggested
 from mulin.apps.voice.queries.from_speakers import VOICES, from_her, from_speakers, in_public
@@ -37,8 +37,8 @@ from mulin.apps.voice.queries.matters import (
     rows_of,
 )
 from mulin.apps.voice.queries.paging import Deep
-from mulin.apps.voice.queries.sent import sent_with
-from mulin.apps.voice.rules import titles
+from mulin.apps.voice.queries.requests import sent_with
+from mulin.apps.voice.rules import words
 from mulin.apps.voice.table import waiting_table
 from mulin.apps.voice.views.threads import filters_of
 from mulin.core import gate
@@ -116,7 +116,7 @@ def _open_form(voice: Voice, beside: _Beside, data: Any = None) -> OpenForm:
     today, units = local_day(timezone.now()), units_for(voice.place_path)
     initial: dict[str, Any] = {"klass": "ordinary", "ask": OpenForm.ROUTED, "where": in_public(voice)}
     names = (voice.speaker_name, voice.speaker.name if voice.speaker else "")
-    initial["title"] = titles.suggested(voice.words.text, names)
+    initial["title"] = words.suggested(voice.words.text, names)
     if filed := voice.posted.service_code if hasattr(voice, "posted") else voice.category:
         initial["category"] = filed
     rows = beside.ticked or [one.row for one in beside.alike if isinstance(one.row, Voice)]
@@ -201,7 +201,7 @@ def _referred(number: str, data: dict[str, Any], by: Viewer, now: datetime) -> t
 
 
 def _passed(number: str, data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, str]:
-    elsewhere.hand_to(number=number, by=by, now=now, **data)
+    whereabouts.hand_to(number=number, by=by, now=now, **data)
     said = _("转给%(place)s了，台账号和时限都带过去。") % {"place": data["community"].title}
     return said, reverse("voice:pile")
 
@@ -288,7 +288,7 @@ def matter_list(request: Request) -> HttpResponse:
     viewer = request.viewer
     filters = filters_of(request)
     rows = matters(viewer, filters, now=now).filter(viewer.scope("voice.read"))
-    if order := sorting.order(sorting.MATTERS, request.GET.get("sort", "")):
+    if order := paging.order(paging.MATTERS, request.GET.get("sort", "")):
         rows = rows.order_by(*order, "-pk")
     if file := matters_saved(request, "事项", gate.visible(rows, viewer, "export")):
         return file
@@ -333,7 +333,7 @@ def _show_matter(
         "matter": matter,
         "body": shown,
         "acts": acts,
-        "back_until": unaccepting.open_until(matter, viewer, timezone.now()),
+        "back_until": answering.open_until(matter, viewer, timezone.now()),
         "opened": opened,
         "now": timezone.now(),
         "linked": linked or [],
@@ -353,7 +353,7 @@ def _do(request: Request, number: str, what: str, back: str) -> HttpResponse:
         return _show_matter(request, matter, viewer)
     if what == "back":
         with press(request):
-            heard = unaccepting.take_back(number=number, by=viewer, now=timezone.now())
+            heard = answering.take_back(number=number, by=viewer, now=timezone.now())
             told = _("撤回了。已经听说的人，会再告诉一声。") if heard else _("撤回了，还没有通知过反映的人。")
             messages.success(request, told)
         return redirect(back, number=number)

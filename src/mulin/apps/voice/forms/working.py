@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.forms.fields import PhotosField, TokenForm, UnitField, WhereField, same_label
 from mulin.apps.voice.queries.categories import Suggested, names
 from mulin.apps.voice.queries.routes import Suggestion
-from mulin.apps.voice.rules.pauses import PAUSES
+from mulin.apps.voice.rules.pausing import PAUSES
 from mulin.core.fields import DayField
 from mulin.core.places.models import Place
 

@@ -1,14 +1,10 @@
 """Tables of `voice`."""
 
 from mulin.apps.voice.models.categories import Category, Decision, Learnt
-from mulin.apps.voice.models.matters import CallRequest, Commitment, Evaluation, Matter, VoiceLink
+from mulin.apps.voice.models.matters import CallRequest, Commitment, Evaluation, Matter, Round, VoiceLink
 from mulin.apps.voice.models.petitions import Petition, PetitionRule
-from mulin.apps.voice.models.posted import Posted
-from mulin.apps.voice.models.rounds import Round
-from mulin.apps.voice.models.routes import Route
-from mulin.apps.voice.models.rules import RateRule, ResponseClass
-from mulin.apps.voice.models.sheets import Sheet
-from mulin.apps.voice.models.voices import Channel, Correction, Kind, Voice
+from mulin.apps.voice.models.rules import RateRule, ResponseClass, Route
+from mulin.apps.voice.models.voices import Channel, Correction, Kind, Posted, Sheet, Voice
 
 __all__ = [
     "CallRequest",

@@ -1,4 +1,4 @@
-"""What was said: one row for one utterance, and what its speaker added to it."""
+"""What was said: one row for one utterance, what its speaker added, and the paper form or program it came by."""
 
 from __future__ import annotations
 
@@ -123,3 +123,60 @@ class Correction(models.Model):
     by = models.CharField(max_length=60)
     again = models.BooleanField(default=False)
     for_unit = models.BooleanField(default=False)
+
+
+class Posted(models.Model):
+    """What a program of somebody else sent with a voice: never shown in public, forgotten with the words.
+
+    `address`, `lat_e7` and `lon_e7` are as sent, also where they lie outside the street. `media_url` is text; nobody
+    fetches it. `attributes` is JSON: the answers to the questions of the service.
+    """
+
+    voice = models.OneToOneField(Voice, on_delete=models.PROTECT, related_name="posted")
+    key = models.ForeignKey("access.ApiKey", on_delete=models.PROTECT, related_name="+")
+    service_code = models.CharField(max_length=40)
+    address = models.CharField(max_length=400, blank=True)
+    lat_e7 = models.IntegerField(null=True, blank=True)
+    lon_e7 = models.IntegerField(null=True, blank=True)
+    email = models.CharField(max_length=254, blank=True)
+    media_url = models.CharField(max_length=1000, blank=True)
+    attributes = models.TextField(blank=True)
+
+    @classmethod
+    def forget(cls, voice: Voice) -> None:
+        """Empty what was sent with a voice; which service it named and which program it was stay."""
+        cls.objects.filter(voice=voice).update(
+            address="", lat_e7=None, lon_e7=None, email="", media_url="", attributes=""
+        )
+
+
+class Sheet(models.Model):
+    """One printed form. Its code leads to the screen it is typed into, and lets it be typed once only.
+
+    `for_unit`: it says that the unit reads what is written on it.
+    """
+
+    class Form(models.TextChoices):
+        """Which form it is."""
+
+        SAY = "say", _("说说心里话")
+        JUDGE = "judge", _("请您评一评")
+        OWN = "own", _("说过的话：补充、确认、收回")
+
+    code = models.CharField(max_length=9, unique=True)
+    form = models.CharField(max_length=10, choices=Form.choices)
+    place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
+    place_path = models.CharField(max_length=120, db_index=True)
+    voice = models.ForeignKey(Voice, on_delete=models.PROTECT, null=True, related_name="sheets")
+    printed_at = models.DateTimeField()
+    printed_by = models.CharField(max_length=60)
+    typed_at = models.DateTimeField(null=True)
+    typed_by = models.CharField(max_length=60, blank=True)
+    number = models.CharField(max_length=24, blank=True)
+    for_unit = models.BooleanField(default=False)
+
+    class Meta:
+        indexes = [models.Index(fields=["printed_by", "-printed_at"], name="sheets_printed")]
+
+    def __str__(self) -> str:
+        return self.code

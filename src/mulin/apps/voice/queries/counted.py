@@ -1,18 +1,23 @@
-"""Sums over everything, counted once in a minute for each state of the register."""
+"""Sums over all matters, cached for each state of the register."""
 
 from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable
 from datetime import datetime
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from django.core.cache import cache
+from django.db.models import Count, F, Q, Value
+from django.db.models.functions import StrIndex, Substr
 
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.rules.matter import Phase
 from mulin.core.records.queries import head
 
 SECONDS = 60
 Sums = TypeVar("Sums")
+SETTLED_SECONDS = 3600
 
 
 def once(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
@@ -26,4 +31,28 @@ def once(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
     if found is None:
         found = count()
         cache.set(key, found, SECONDS)
+    return found
+
+
+def community(column: str = "place_path") -> Any:
+    """`BG/GH/` of a row whose `place_path` is `BG/GH/3/201/`."""
+    path = F(column)
+    street = StrIndex(path, Value("/"))
+    return Substr(path, 1, street + StrIndex(Substr(path, street + 1), Value("/")))
+
+
+def settled(within: Q) -> dict[str, int]:
+    """How many matters are closed with each outcome, counted from one index.
+
+    Cached by the head of the chain alone: nothing is settled without an entry.
+    """
+    asked = Matter.objects.filter(within, phase=Phase.CLOSED).order_by().values_list("outcome").annotate(n=Count("pk"))
+    now = head()
+    if not now:
+        return dict(asked)
+    key = "mulin.settled." + hashlib.sha256(f"{now} {within}".encode()).hexdigest()
+    found: dict[str, int] | None = cache.get(key)
+    if found is None:
+        found = dict(asked)
+        cache.set(key, found, SETTLED_SECONDS)
     return found

@@ -16,13 +16,13 @@ from django.utils.translation import gettext_lazy, pgettext, pgettext_lazy
 from mulin.apps.voice import search
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, classes, step, urging
+from mulin.apps.voice.queries.counted import settled
 from mulin.apps.voice.queries.from_speakers import VOICES, WHERE
-from mulin.apps.voice.queries.settled import settled
 from mulin.apps.voice.queries.timeline import Told, story
 from mulin.apps.voice.rules import clock
 from mulin.apps.voice.rules.clock import Nearness
-from mulin.apps.voice.rules.judgement import SAY_AGAIN_DAYS
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
+from mulin.apps.voice.rules.rounds import SAY_AGAIN_DAYS
 from mulin.core import gate
 from mulin.core.gate import PASSER_BY, Viewer
 from mulin.core.groups.models import Group

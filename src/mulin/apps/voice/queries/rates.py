@@ -12,7 +12,7 @@ from django.db.models import Count, F, Q, QuerySet, Value
 
 from mulin.apps.voice.models import RateRule, Round
 from mulin.apps.voice.queries import as_of
-from mulin.apps.voice.queries.by_place import community
+from mulin.apps.voice.queries.counted import community
 from mulin.apps.voice.rules.rates import LEAST, Rate, Which
 from mulin.apps.voice.rules.state import Result
 

@@ -6,20 +6,22 @@ matter's page says: a worker's title and description, never words, names or door
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from decimal import Decimal
 from typing import Any
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.models import Matter, Voice, VoiceLink
+from mulin.apps.voice.models import Matter, Posted, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.facts import moment
 from mulin.apps.voice.queries.matters import steps
 from mulin.apps.voice.queries.paging import part
-from mulin.apps.voice.rules.geo_services import OF_ITS_OWN, SERVICES, Service
+from mulin.apps.voice.rules.geo_services import OF_ITS_OWN, SERVICES, Service, told
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
 from mulin.core.gate import PASSER_BY
@@ -140,3 +142,26 @@ def _standing(voice: Voice, matter: Matter | None) -> tuple[str, str]:
     if matter.thread.number != voice.thread.number:
         notes = _("归入 %(number)s") % {"number": matter.thread.number} + "；" + notes
     return (CLOSED if matter.phase == Phase.CLOSED else OPEN), notes
+
+
+def sent_with(voice: Voice) -> list[tuple[str, str]]:
+    """Name and value, in the order of use; empty for a voice that people brought. The link is text: it is not opened.
+
+    The voice has to be read with `posted__key`.
+    """
+    posted: Posted | None = getattr(voice, "posted", None)
+    if posted is None:
+        return []
+    point = ""
+    if posted.lat_e7 is not None and posted.lon_e7 is not None:
+        point = ", ".join(f"{Decimal(part) / E7:.7f}" for part in (posted.lat_e7, posted.lon_e7))
+    facts = [
+        (_("哪个程序"), posted.key.name),
+        (_("选的类别"), categories.name(posted.service_code)),
+        *(told(as_service(posted.service_code), json.loads(posted.attributes)) if posted.attributes else []),
+        (_("写的地址"), posted.address),
+        (_("经纬度"), point),
+        (_("电子邮箱"), posted.email),
+        (_("照片网址（没有打开过）"), posted.media_url),
+    ]
+    return [(name, value) for name, value in facts if value]

@@ -1,7 +1,8 @@
-"""Paper forms: by the code typed from their foot, and those still out in the yards."""
+"""Paper: forms by the code typed from their foot, those still out, and slips in the order one carries them round."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -9,10 +10,13 @@ from django.db.models import Count, Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.voice.models import Sheet
+from mulin.apps.voice.models import Sheet, Voice, VoiceLink
+from mulin.apps.voice.rules import words
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
+from mulin.core.places.normal import as_walked
+from mulin.core.places.queries import community_path, community_title, full_address
 from mulin.core.refusals import Refusal
 
 SIGNS = 8
@@ -49,3 +53,42 @@ def latest(viewer: Viewer) -> QuerySet[Sheet]:
     """The sheets the viewer typed in, the last one on top."""
     rows = gate.visible(Sheet.objects.filter(typed_by=viewer.ref), viewer, "list")
     return rows.order_by("-typed_at", "-pk")
+
+
+def _at_a_door(voice: Voice) -> bool:
+    return voice.place_path.count("/") > max(community_path(voice.place_path).count("/"), 1)
+
+
+def door_of(voice: Voice) -> str:
+    """Where in its community the slip is handed in; empty when she named no door."""
+    if not _at_a_door(voice):
+        return voice.address
+    return full_address(voice.place).removeprefix(f"{community_title(voice.place_path)} ")
+
+
+def subjects(voices: Sequence[Voice]) -> dict[int, str]:
+    """What each is about, for the outside of its slip: its matter's public title, else a clause that names nobody.
+
+    Where the words have no such clause, or were erased, only their kind is told.
+    """
+    links = VoiceLink.objects.filter(voice__in=voices, undone_at=None).order_by("pk")
+    public = dict(links.values_list("voice", "matter__title"))
+    return {
+        voice.pk: public.get(voice.pk)
+        or words.suggested(voice.words.text, (voice.speaker_name, voice.speaker.name if voice.speaker else ""))
+        or voice.get_kind_display()
+        for voice in voices
+    }
+
+
+def round_of(numbers: Iterable[str], *, named_only: bool) -> list[str]:
+    """The numbers in the order one walks: door by door in each community, then written addresses, then the rest."""
+    rows = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread")
+    if named_only:
+        rows = rows.exclude(speaker=None, speaker_group=None, speaker_name="")
+
+    def order(voice: Voice) -> tuple[int, list[str], int]:
+        rank = 0 if _at_a_door(voice) else 1 if voice.address else 2
+        return rank, as_walked(voice.place_path + (voice.address if rank else "")), voice.pk
+
+    return [voice.thread.number for voice in sorted(rows, key=order)]

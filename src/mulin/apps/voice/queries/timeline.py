@@ -15,9 +15,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.asking import told
-from mulin.apps.voice.rules import lateness
-from mulin.apps.voice.rules.pauses import PAUSES
+from mulin.apps.voice.queries.routes import told
+from mulin.apps.voice.rules import clock
+from mulin.apps.voice.rules.pausing import PAUSES
 from mulin.apps.voice.rules.relayed import PARTS
 from mulin.core.access.naming import names
 from mulin.core.groups.queries import NAMES
@@ -87,9 +87,9 @@ def _share(share: list[int]) -> str:
 
 def _told_to(fact: dict[str, Any]) -> str:
     name = fact["to_name"]
-    if fact["step"] < lateness.LEADERS:
+    if fact["step"] < clock.LEADERS:
         return _("晚了，报给%(to)s") % {"to": NAMES.title(name)}
-    return _("晚了，报给%(to)s领导班子") % {"to": NAMES.title(name.removesuffix(lateness.LEADERS_OF))}
+    return _("晚了，报给%(to)s领导班子") % {"to": NAMES.title(name.removesuffix(clock.LEADERS_OF))}
 
 
 def _to(fact: dict[str, Any]) -> dict[str, str]:

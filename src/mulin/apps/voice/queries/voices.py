@@ -14,8 +14,8 @@ from django.db.models.functions import Coalesce, Right
 from django.shortcuts import get_object_or_404
 
 from mulin.apps.voice.models import CallRequest, Channel, Evaluation, Matter, Voice, VoiceLink
-from mulin.apps.voice.queries import sorting
-from mulin.apps.voice.queries.by_place import community
+from mulin.apps.voice.queries import paging
+from mulin.apps.voice.queries.counted import community
 from mulin.apps.voice.queries.from_speakers import Added, from_her
 from mulin.apps.voice.queries.matters import WHOLE, last_moment, may_say_again
 from mulin.apps.voice.queries.staff import answers_for_it
@@ -55,7 +55,7 @@ def pile(viewer: Viewer, within: str = "", sort: str = "") -> QuerySet[Voice, di
     rows = rows.filter(place_path__below=within) if within else rows
     heaps = rows.annotate(community=community()).values("words__text", "community")
     heaps = heaps.annotate(n=Count("pk"), first=Min("pk"), due=Min("due_at"))
-    if asked := sorting.order(sorting.PILE, sort):
+    if asked := paging.order(paging.PILE, sort):
         heaps = heaps.annotate(number=Min("thread__number"), door=Min("place_path"), way=Min("channel"))
     return heaps.order_by(*asked, "due", "first")
 

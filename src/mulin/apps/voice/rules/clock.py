@@ -1,10 +1,11 @@
-"""Clocks (时限): from when, how long, and how near the end.
+"""Clocks (时限): from when, how long, how near the end, and who hears that a matter is late.
 
 Hours run through. Days are days of the calendar: a due day ends at local midnight, and no day is ever made of hours.
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from enum import StrEnum
@@ -13,6 +14,8 @@ from mulin.core.records.days import end_of, local_day
 from mulin.core.records.workdays import Calendar
 
 WEEKDAYS = Calendar()
+COMMUNITY, OFFICE, LEADERS = STEPS = (1, 2, 3)
+LEADERS_OF = "领导班子"  # follows the office's name in the register
 
 
 @dataclass(frozen=True)
@@ -108,3 +111,18 @@ def nearness(end: datetime | None, *, start: datetime, now: datetime) -> Nearnes
         return Nearness.LATE
     warning = max((end - start) / 5, timedelta(hours=1))
     return Nearness.SOON if end - now <= warning else Nearness.FAR
+
+
+def wanted(due: datetime | None, told: int, hours: Sequence[int], *, now: datetime) -> bool:
+    """Whether the next step up has to hear of it now: `hours` is how late it must be for each step.
+
+    >>> from datetime import UTC
+    >>> noon = datetime(2026, 3, 2, 4, tzinfo=UTC)
+    >>> wanted(noon, 0, (24, 72, 168), now=noon + timedelta(hours=24))
+    True
+    >>> wanted(noon, 1, (24, 72, 168), now=noon + timedelta(hours=24))
+    False
+    """
+    if due is None or told >= len(hours):
+        return False
+    return now >= due + timedelta(hours=hours[told])

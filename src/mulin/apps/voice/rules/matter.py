@@ -12,10 +12,9 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.rules import accepting, handing, pausing, promising, rounds, speakers
-from mulin.apps.voice.rules.handing import HANDING
+from mulin.apps.voice.rules import accepting, pausing, promising, rounds, speakers
+from mulin.apps.voice.rules.accepting import HANDING
 from mulin.apps.voice.rules.pausing import STILL
-from mulin.apps.voice.rules.reading import as_day, as_moment
 from mulin.apps.voice.rules.state import (
     ANSWERING,
     FIRST_RULES,
@@ -27,6 +26,8 @@ from mulin.apps.voice.rules.state import (
     Outcome,
     Phase,
     Promise,
+    as_day,
+    as_moment,
 )
 from mulin.core.records.days import end_of
 from mulin.core.records.writing import Line as Said
@@ -286,9 +287,9 @@ _STEPS: dict[str, Callable[[Any, Said], Matter]] = {
     "paused": pausing.paused,
     "resumed": pausing.resumed,
     "late_told": pausing.late_told,
-    "handover_proposed": handing.handover_proposed,
-    "handover_accepted": handing.handover_accepted,
-    "handover_refused": handing.handover_refused,
+    "handover_proposed": accepting.handover_proposed,
+    "handover_accepted": accepting.handover_accepted,
+    "handover_refused": accepting.handover_refused,
     "progress": _progress,
     "missed": promising.missed,
     "released": promising.released,

@@ -12,7 +12,7 @@ from datetime import date
 from typing import Any, Literal, NamedTuple
 
 from mulin.apps.voice.rules.matter import LIVE, fold
-from mulin.apps.voice.rules.reading import as_day
+from mulin.apps.voice.rules.state import as_day
 from mulin.core.news import day, few, sentence, way
 from mulin.core.records.days import local_day
 from mulin.core.records.writing import Line

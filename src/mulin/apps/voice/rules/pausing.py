@@ -7,15 +7,23 @@ from datetime import timedelta
 from typing import Any
 
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.rules import clock
-from mulin.apps.voice.rules.reading import as_day, as_moment
-from mulin.apps.voice.rules.state import ANSWERING, LIVE, Matter
+from mulin.apps.voice.rules.state import ANSWERING, LIVE, Matter, as_day, as_moment
 from mulin.core.records.days import end_of
 from mulin.core.records.writing import Line as Said
 from mulin.core.refusals import Refusal, need
 
 STILL: dict[str, Any] = {"paused_until": None, "paused_at": None, "unpaused_due": None}  # no pause is running
+# The listed reasons for a pause: a local default, printed where it is used.
+PAUSES = {
+    "season": gettext_lazy("等季节天气"),
+    "approval": gettext_lazy("等上级批复"),
+    "material": gettext_lazy("等材料到货"),
+    "party": gettext_lazy("等当事人"),
+    "procedure": gettext_lazy("走法定程序"),
+}
 
 
 def paused(state: Matter, said: Said) -> Matter:

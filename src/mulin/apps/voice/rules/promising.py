@@ -12,8 +12,7 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.pausing import STILL
-from mulin.apps.voice.rules.reading import as_day, as_moment
-from mulin.apps.voice.rules.state import ANSWERING, Matter, Phase, Promise
+from mulin.apps.voice.rules.state import ANSWERING, Matter, Phase, Promise, as_day, as_moment
 from mulin.core.records.days import end_of
 from mulin.core.records.writing import Line as Said
 from mulin.core.refusals import Refusal, need

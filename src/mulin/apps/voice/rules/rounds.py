@@ -1,4 +1,4 @@
-"""The rounds of a matter: each time it was answered and judged anew, counted for itself. Pure, a part of the fold.
+"""The rounds of a matter and the verdict of each: every time it was answered and judged anew. Pure.
 
 A round begins when the matter is opened or reopened. It is answered when somebody promises, plans, delivers or
 explains. It ends when those who spoke have judged it, or were silent till the window closed.
@@ -6,13 +6,17 @@ explains. It ends when those who spoke have judged it, or were silent till the w
 
 from __future__ import annotations
 
+from collections.abc import Collection, Mapping
 from dataclasses import replace
+from enum import StrEnum
 
 from mulin.apps.voice.rules.state import Matter, Result, Round
 from mulin.core.records.writing import Line as Said
 
 ANSWERS = frozenset({"promised", "milestone", "delivered", "explained"})
 PLEASED = 4  # of five: 满意, 很满意
+WINDOW_DAYS = 7  # local default; shown with the rule
+SAY_AGAIN_DAYS = 90  # how long after the end somebody may say that it is broken again; local default
 
 
 def _begun(state: Matter) -> Round:
@@ -58,3 +62,35 @@ def track(before: Matter | None, after: Matter, said: Said) -> tuple[Round, ...]
             due = before.due if answered else after.due
             last = replace(last, answered_at=answered, answer_due=due, started_at=after.clock_start)
     return (*done, last)
+
+
+class Verdict(StrEnum):
+    """What those who spoke said together."""
+
+    SOLVED = "solved"
+    NOT_SOLVED = "not_solved"
+    UNJUDGED = "unjudged"
+
+
+def verdict(speakers: Collection[str], judged: Mapping[str, bool], *, window_over: bool) -> Verdict | None:
+    """The verdict, or None while it is still open.
+
+    Everybody who spoke has one say, however often she spoke (`rules/speakers.py`). A matter is judged when all of them
+    have judged, or when the window ends; one judgement suffices. It is solved when more than half of those who judged
+    say so; a tie is not solved. Silence is never "solved".
+
+    >>> verdict(["a"], {"a": True}, window_over=False)
+    <Verdict.SOLVED: 'solved'>
+    >>> verdict(["a", "b"], {"a": True}, window_over=False) is None
+    True
+    >>> verdict(["a", "b"], {"a": True, "b": False}, window_over=False)
+    <Verdict.NOT_SOLVED: 'not_solved'>
+    >>> verdict(["a"], {}, window_over=True)
+    <Verdict.UNJUDGED: 'unjudged'>
+    """
+    counted = [judged[one] for one in speakers if one in judged]
+    if len(counted) < len(speakers) and not window_over:
+        return None
+    if not counted:
+        return Verdict.UNJUDGED if window_over else None
+    return Verdict.SOLVED if 2 * sum(counted) > len(counted) else Verdict.NOT_SOLVED

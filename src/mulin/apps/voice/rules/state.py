@@ -207,3 +207,13 @@ class Matter:
     def asked_day(self) -> date | None:
         """The latest day that waits for the community's yes."""
         return max((promise.wanted for promise in self.open_promises if promise.wanted), default=self.proposal)
+
+
+def as_day(text: str) -> date:
+    """A day as entries write it."""
+    return date.fromisoformat(text)
+
+
+def as_moment(text: str) -> datetime:
+    """A moment as entries write it."""
+    return datetime.fromisoformat(text)

@@ -23,10 +23,10 @@ from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.alike import alike
 from mulin.apps.voice.queries.matters import matter_page
 from mulin.apps.voice.queries.voices import own_page
-from mulin.apps.voice.rules.judgement import WINDOW_DAYS
 from mulin.apps.voice.rules.matter import JUDGING, Outcome
+from mulin.apps.voice.rules.rounds import WINDOW_DAYS
+from mulin.apps.voice.views.alike import by_card
 from mulin.apps.voice.views.enough import refuse_many
-from mulin.apps.voice.views.recognising import by_card
 from mulin.apps.voice.views.remembering import KEYS, remember
 from mulin.core.access import limits
 from mulin.core.gate import Viewer

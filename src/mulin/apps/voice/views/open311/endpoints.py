@@ -1,4 +1,4 @@
-"""The methods of GeoReport v2. `testing` is the test endpoint: everything is checked, nothing is kept."""
+"""The methods and addresses of GeoReport v2. With `testing` everything is checked and nothing is kept."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from django.core.exceptions import BadRequest, RequestDataTooBig, SuspiciousOper
 from django.db import DatabaseError, InterfaceError
 from django.http import HttpResponse, QueryDict
 from django.http.multipartparser import MultiPartParserError
-from django.urls import reverse
+from django.urls import URLPattern, path, reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -228,3 +228,21 @@ def _post(request: Request, whole: Place, form: str, *, testing: bool) -> HttpRe
         raise Wrong(400, str(refusal)) from refusal
     row = {"service_request_id": number, "service_notice": notice, "account_id": None}
     return answer(form, "service_requests", [row], status=201 if new else 200)
+
+
+def _both(name: str, route: str, view: Method, **given: object) -> list[URLPattern]:
+    """A collection at its three addresses: bare, `.xml`, `.json`."""
+    plain = [path(route, view, given, name=name)]
+    return plain + [path(f"{route}.{form}", view, {"form": form, **given}, name=f"{name}_{form}") for form in TYPES]
+
+
+urlpatterns = _both("open311", "open311/discovery", discovery)
+for _way, _prefix in (("open311/v2", "open311"), ("open311/test/v2", "open311_test")):
+    _testing = {"testing": _prefix == "open311_test"}
+    urlpatterns += [
+        *_both(f"{_prefix}_services", f"{_way}/services", services, **_testing),
+        path(f"{_way}/services/<str:code>", service, _testing, name=f"{_prefix}_service"),
+        *_both(f"{_prefix}_requests", f"{_way}/requests", requests, **_testing),
+        path(f"{_way}/requests/<str:number>", request_, _testing, name=f"{_prefix}_request"),
+        path(f"{_way}/tokens/<str:number>", token, _testing, name=f"{_prefix}_token"),
+    ]
