@@ -22,11 +22,7 @@ def submit(form: BaseForm, field: str | None = None, *, files: str = "") -> Iter
     try:
         yield
     except Refusal as refusal:
-        form.add_error(field, str(refusal))
-    except BadFile as bad:
-        if not files:
-            raise
-        form.add_error(files, str(bad))
+        form.add_error(files if files and isinstance(refusal, BadFile) else field, str(refusal))
 
 
 @contextmanager

@@ -22,7 +22,7 @@ from mulin.core.groups.queries import officers
 from mulin.core.meetings.rules.usual import SHIPPED
 from mulin.core.places.models import Place
 from mulin.core.records.models import Thread
-from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.records.numbering import parse
 from mulin.core.refusals import Refusal, need
 
 CHOOSE = ("", _("请选择"))
@@ -41,7 +41,7 @@ class Read(forms.CharField):
         text = super().clean(value)
         try:
             return self.read(text) if text else None
-        except (Refusal, BadNumber) as no:
+        except Refusal as no:
             raise forms.ValidationError(str(no), code="invalid") from no
 
 

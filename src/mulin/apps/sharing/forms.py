@@ -17,7 +17,7 @@ from mulin.apps.sharing.queries import scanning
 from mulin.apps.sharing.rules import classes, codes
 from mulin.core.fields import ClockField, DayField, TokenField, WholeField
 from mulin.core.places.normal import tidy
-from mulin.core.records.attachments import BYTES, BadFile
+from mulin.core.records.attachments import BYTES
 from mulin.core.refusals import Refusal
 
 MOST_SCANS, CHOOSE = 300, _("请选一个")
@@ -27,7 +27,7 @@ _SCANNED = {"autofocus": True, "autocomplete": "off", "autocapitalize": "off", "
 def _checked(read: Callable[[Any], Any], value: Any) -> Any:
     try:
         return read(value)
-    except (Refusal, BadFile) as no:
+    except Refusal as no:
         raise forms.ValidationError(str(no)) from no
 
 

@@ -24,6 +24,7 @@ from mulin.core.events import FileRemoved, publish
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.writing import writing
+from mulin.core.refusals import Refusal
 
 MEGABYTES = 12  # of one file; the limit of a form follows from it (portal/uploads.py)
 BYTES = MEGABYTES * 2**20
@@ -39,7 +40,7 @@ ENDING = 1024  # the last line of a PDF stands within so many bytes of its end
 TOO_LARGE = gettext_lazy("照片太大了（超过五千万像素），请缩小后再传。")
 
 
-class BadFile(ValueError):  # noqa: N818 - named by what it is
+class BadFile(Refusal, ValueError):  # noqa: N818 - named by what it is
     """The file cannot be kept; the message says why and what to do."""
 
 

@@ -10,13 +10,14 @@ import re
 from django.db import connection
 from django.utils.translation import gettext as _
 
+from mulin.core.refusals import Refusal
 from mulin.core.typed import plain
 
 PATTERN = re.compile(r"([A-Z]{2,8})-(\d{4})-(\d{6,})-(\d)")
 _TYPED = re.compile(r"([A-Z]{2,8})([0-9]{4})([0-9]{6,})([0-9])")
 
 
-class BadNumber(ValueError):  # noqa: N818 - named by what it is
+class BadNumber(Refusal, ValueError):  # noqa: N818 - named by what it is
     """What was typed is no register number; the message says why in plain words."""
 
 

@@ -10,9 +10,8 @@ from mulin.apps.care.actions.acts import acting
 from mulin.apps.care.models import Contact, Helper
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments
-from mulin.core.records.attachments import BadFile
 from mulin.core.records.models import Attachment
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import need
 
 
 def show(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewer, now: datetime) -> None:
@@ -24,16 +23,13 @@ def show(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewer, now: 
     helps = isinstance(row, Helper)
     path = row.person.place_path if isinstance(row, Helper) else row.place_path
     audience = Attachment.STAFF if helps else Attachment.PUBLIC
-    try:
-        with acting(path, by=by, now=now) as acts:
-            drop(row=row, by=by, now=now)
-            file = attachments.keep(acts.thread, photo, role="contact", audience=audience, now=now)
-            need(file.content_type == "image/jpeg", _("这里只放照片。"))
-            row.photo, row.photo_agreed_at = file, now
-            row.save(update_fields=["photo", "photo_agreed_at"])
-            acts.say("face_shown", files=[file.sha256])
-    except BadFile as bad:
-        raise Refusal(str(bad)) from bad
+    with acting(path, by=by, now=now) as acts:
+        drop(row=row, by=by, now=now)
+        file = attachments.keep(acts.thread, photo, role="contact", audience=audience, now=now)
+        need(file.content_type == "image/jpeg", _("这里只放照片。"))
+        row.photo, row.photo_agreed_at = file, now
+        row.save(update_fields=["photo", "photo_agreed_at"])
+        acts.say("face_shown", files=[file.sha256])
 
 
 def drop(*, row: Contact | Helper, by: Viewer, now: datetime) -> None:

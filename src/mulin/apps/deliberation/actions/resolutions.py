@@ -26,10 +26,10 @@ from mulin.core.meetings.actions.transition import transition
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.meetings.rules.validity import insist, why
 from mulin.core.places.permission import need_at
-from mulin.core.records.attachments import BadFile, keep
+from mulin.core.records.attachments import keep
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Attachment, Thread
-from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.records.numbering import parse
 from mulin.core.records.writing import Line, lines_of
 from mulin.core.refusals import Refusal
 
@@ -41,10 +41,7 @@ def _numbers(texts: list[str]) -> list[str]:
     """Register numbers as typed, each of them known, none twice."""
     found: list[str] = []
     for text in texts:
-        try:
-            number = parse(text)
-        except BadNumber as error:
-            raise Refusal(str(error)) from error
+        number = parse(text)
         if not Thread.objects.filter(number=number).exists():
             raise Refusal(_("没有 %(number)s 这个台账号。") % {"number": number})
         if number not in found:
@@ -194,10 +191,7 @@ def _unheard(held: Held) -> int:
 
 
 def _kept(held: Held, photo: bytes, now: datetime) -> str:
-    try:
-        return keep(held.row.thread, photo, role="posted", audience=Attachment.PUBLIC, now=now).sha256
-    except BadFile as error:
-        raise Refusal(str(error)) from error
+    return keep(held.row.thread, photo, role="posted", audience=Attachment.PUBLIC, now=now).sha256
 
 
 def _put_off(held: Held, first: date) -> None:

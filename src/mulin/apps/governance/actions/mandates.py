@@ -25,9 +25,9 @@ from mulin.core.places.permission import need_at
 from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Thread
-from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.records.numbering import parse
 from mulin.core.records.writing import lines_of, writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import need
 
 _NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
 
@@ -37,10 +37,7 @@ def _ground(text: str, place: Place, starts_on: date) -> str:
     written = _NUMBER.search(typed.plain(text))
     if written is None:
         return line(text, 120, _("请写授权记在哪里。"))
-    try:
-        number = parse(written[0])
-    except BadNumber as error:
-        raise Refusal(str(error)) from error
+    number = parse(written[0])
     thread = Thread.objects.filter(number=number, kind="resolution").exclude(state="revoked").first()
     assemblies = Meeting.objects.filter(place=place, kind=Meeting.Kind.ASSEMBLY, starts_at__date__lte=starts_on)
     need(

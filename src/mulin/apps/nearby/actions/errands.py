@@ -14,7 +14,6 @@ from mulin.core.places.actions import clean_name
 from mulin.core.places.models import Facility
 from mulin.core.places.permission import need_at
 from mulin.core.records import attachments, idempotency
-from mulin.core.records.attachments import BadFile
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal
 
@@ -63,17 +62,14 @@ def drop_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
 def add_picture(*, facility: Facility, data: bytes, caption: str, by: Viewer, now: datetime) -> None:
     """Show how it looks: the door, the steps before it."""
     need_at(by, VERB, facility.place_path)
-    try:
-        with acting(facility.place_path, by=by, now=now, moves=False) as acts:
-            file = attachments.keep(
-                acts.thread, data, role="facility", audience=Attachment.PUBLIC, caption=caption[:200], now=now
-            )
-            if file.content_type != "image/jpeg":
-                raise Refusal(_("这里只放照片。"))
-            Picture.objects.create(facility=facility, file=file)
-            acts.say("place_photographed", place=str(facility.uuid), name=facility.name, files=[file.sha256])
-    except BadFile as bad:
-        raise Refusal(str(bad)) from bad
+    with acting(facility.place_path, by=by, now=now, moves=False) as acts:
+        file = attachments.keep(
+            acts.thread, data, role="facility", audience=Attachment.PUBLIC, caption=caption[:200], now=now
+        )
+        if file.content_type != "image/jpeg":
+            raise Refusal(_("这里只放照片。"))
+        Picture.objects.create(facility=facility, file=file)
+        acts.say("place_photographed", place=str(facility.uuid), name=facility.name, files=[file.sha256])
 
 
 def drop_picture(*, picture: Picture, by: Viewer, now: datetime) -> None:

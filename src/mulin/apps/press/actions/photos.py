@@ -25,7 +25,6 @@ from mulin.core.people.consent import is_child
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import allows
 from mulin.core.records import attachments
-from mulin.core.records.attachments import BadFile
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import writing
@@ -97,37 +96,34 @@ def add(*, uuid: UUID, data: bytes, taken: Taken, by: Viewer, now: datetime) -> 
     if not alt or not credit:
         raise Refusal(str(SAY))
     _need_named(taken.people, taken.shown)
-    try:
-        with writing(by=by, now=now) as writer:
-            article = take(uuid, by)
-            if article.state == State.PUBLISHED:
-                gate.need(by, PUBLISH, article)
-                await_review(article, [by.ref], now)
-            if article.state not in OPEN:
-                raise Refusal(_("这篇文章现在是“%(state)s”，不能加照片。") % {"state": article.get_state_display()})
-            file = attachments.keep(article.thread, data, role="article", audience=Attachment.PUBLIC, now=now)
-            if file.content_type != "image/jpeg":
-                raise Refusal(_("这里只放照片。"))
-            last = article.photos.aggregate(last=Max("number"))["last"] or 0
-            photo = Photo.objects.create(
-                article=article,
-                number=last + 1,
-                file=file,
-                alt=alt[:300],
-                credit=credit[:40],
-                focus_x=taken.focus[0],
-                focus_y=taken.focus[1],
-                people=taken.people,
-                names="、".join(person.name for person in dict.fromkeys(taken.shown)),
-                by=by.ref,
-                at=now,
-            )
-            for person in taken.shown:
-                _agree(person, photo, by, now)
-            photo.shown.set(taken.shown)
-            writer.entry(article.thread, "article_photo", {"files": [file.sha256]})
-    except BadFile as bad:
-        raise Refusal(str(bad)) from bad
+    with writing(by=by, now=now) as writer:
+        article = take(uuid, by)
+        if article.state == State.PUBLISHED:
+            gate.need(by, PUBLISH, article)
+            await_review(article, [by.ref], now)
+        if article.state not in OPEN:
+            raise Refusal(_("这篇文章现在是“%(state)s”，不能加照片。") % {"state": article.get_state_display()})
+        file = attachments.keep(article.thread, data, role="article", audience=Attachment.PUBLIC, now=now)
+        if file.content_type != "image/jpeg":
+            raise Refusal(_("这里只放照片。"))
+        last = article.photos.aggregate(last=Max("number"))["last"] or 0
+        photo = Photo.objects.create(
+            article=article,
+            number=last + 1,
+            file=file,
+            alt=alt[:300],
+            credit=credit[:40],
+            focus_x=taken.focus[0],
+            focus_y=taken.focus[1],
+            people=taken.people,
+            names="、".join(person.name for person in dict.fromkeys(taken.shown)),
+            by=by.ref,
+            at=now,
+        )
+        for person in taken.shown:
+            _agree(person, photo, by, now)
+        photo.shown.set(taken.shown)
+        writer.entry(article.thread, "article_photo", {"files": [file.sha256]})
     return photo
 
 

@@ -31,9 +31,8 @@ from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import community_path
 from mulin.core.records import qr_reading
-from mulin.core.records.attachments import BadFile
 from mulin.core.records.days import local_day
-from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.records.numbering import parse
 from mulin.core.refusals import Refusal
 from mulin.core.submit import status
 from mulin.engines import typeset
@@ -79,7 +78,7 @@ def sheet_door(request: Request) -> HttpResponse:
                 if (elsewhere := reader(request, text)) is not None:
                     return elsewhere
             return redirect("voice:sheet", code=queries.sheet_of(text, viewer).code)
-        except (Refusal, BadFile) as no:
+        except Refusal as no:
             form.add_error("photo" if form.cleaned_data["photo"] else "code", str(no))
     typed = queries.latest(viewer)[:SHOWN]
     context = {
@@ -176,7 +175,7 @@ def sheet(request: Request, code: str) -> HttpResponse:
             form.order_fields(["person"])
         except Http404:
             form.add_error("number", _("没有这条民声，请核对台账号。"))
-        except (Refusal, BadNumber) as no:
+        except Refusal as no:
             if str(no):
                 form.add_error(None, str(no))
         else:

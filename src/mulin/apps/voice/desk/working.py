@@ -46,9 +46,8 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.queries import units_for
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import asked_place, communities
-from mulin.core.records.attachments import BadFile
 from mulin.core.records.days import local_day
-from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.records.numbering import parse
 from mulin.core.records.queries import as_of
 from mulin.core.refusals import Refusal
 from mulin.core.saving import saved
@@ -266,7 +265,7 @@ def voice(request: Request, number: str, what: str = "") -> HttpResponse:
     if form.is_valid():
         try:
             said, where = _WAYS_ON[what].run(number, form.cleaned_data, viewer, timezone.now())
-        except (Refusal, BadNumber) as no:
+        except Refusal as no:
             form.add_error(None, str(no))
         except Http404:
             form.add_error(None, _("没有这个事项，请核对台账号。"))
@@ -364,7 +363,7 @@ def _do(request: Request, number: str, what: str, back: str) -> HttpResponse:
     if form.is_valid():
         try:
             act.run(matter, form.cleaned_data, viewer, timezone.now())
-        except (Refusal, BadFile, BadNumber) as no:
+        except Refusal as no:
             form.add_error(None, str(no))
             matter.refresh_from_db()
         else:

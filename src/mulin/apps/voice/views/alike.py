@@ -22,7 +22,7 @@ from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import community_of
-from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.records.numbering import parse
 from mulin.core.refusals import Refusal
 from mulin.core.submit import press
 
@@ -56,7 +56,7 @@ def me_too(request: Request, number: str) -> HttpResponse:
     viewer = request.viewer
     try:
         matter = link_own(voice=number, matter=parse(request.POST.get("number", "")), by=viewer, now=timezone.now())
-    except (Refusal, BadNumber) as no:
+    except Refusal as no:
         messages.error(request, str(no))
         return redirect("voice:said", number=number)
     said = (

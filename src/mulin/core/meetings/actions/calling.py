@@ -31,7 +31,7 @@ from mulin.core.places.version import fingerprint
 from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Thread
-from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.records.numbering import parse
 from mulin.core.records.writing import Writer, writing
 from mulin.core.refusals import Changed, Refusal
 
@@ -289,10 +289,7 @@ def _said_yes(state: State) -> list[str]:
 
 def known_number(typed: str) -> str:
     """The register number that an item is about; empty for a free item."""
-    try:
-        number = parse(typed) if typed.strip() else ""
-    except BadNumber as error:
-        raise Refusal(str(error)) from error
+    number = parse(typed) if typed.strip() else ""
     if number and not Thread.objects.filter(number=number).exists():
         raise Refusal(_("没有 %(number)s 这个台账号。") % {"number": number})
     return number

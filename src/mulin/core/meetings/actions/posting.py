@@ -11,9 +11,8 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions.calling import line, paragraphs
 from mulin.core.meetings.actions.transition import Transition, transition
-from mulin.core.records.attachments import BadFile, keep
+from mulin.core.records.attachments import keep
 from mulin.core.records.models import Attachment
-from mulin.core.refusals import Refusal
 
 LONGEST_WHERE = 200
 NOTICE = "notice"  # the role of the photo
@@ -25,10 +24,7 @@ def material_role(order: int) -> str:
 
 
 def _kept(held: Transition, data: bytes, role: str) -> str:
-    try:
-        return keep(held.meeting.thread, data, role=role, audience=Attachment.PUBLIC, now=held.writer.now).sha256
-    except BadFile as error:
-        raise Refusal(str(error)) from error
+    return keep(held.meeting.thread, data, role=role, audience=Attachment.PUBLIC, now=held.writer.now).sha256
 
 
 def post_notice(
