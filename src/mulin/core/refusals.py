@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+
 from django.utils.functional import Promise
 
 
@@ -17,3 +21,25 @@ def need(condition: object, why: str | Promise) -> None:
     """Insist; rules are asked for every entry of a thread, so `why` is best a lazy text, translated when it is said."""
     if not condition:
         raise Refusal(str(why))
+
+
+@dataclass
+class Attempt:
+    """How the block of `attempt` ended."""
+
+    refusal: Refusal | None = None
+
+    @property
+    def why(self) -> str:
+        """The sentence of the refusal; empty when there was none."""
+        return str(self.refusal or "")
+
+
+@contextmanager
+def attempt() -> Iterator[Attempt]:
+    """End the block at a refusal and keep it, for a page that shows the sentence in a place of its own."""
+    tried = Attempt()
+    try:
+        yield tried
+    except Refusal as refusal:
+        tried.refusal = refusal

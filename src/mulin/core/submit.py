@@ -10,28 +10,34 @@ from django.forms import BaseForm
 from django.http import HttpRequest
 
 from mulin.core.records.attachments import BadFile
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Attempt, attempt
 
 
 @contextmanager
-def submit(form: BaseForm, field: str | None = None, *, files: str = "") -> Iterator[None]:
+def submit(form: BaseForm, field: str | None = None, *, files: str = "") -> Iterator[Attempt]:
     """Turn a refusal into an error of the form or of one field. The block holds the action and the redirect.
 
     `files` names the field that is told of an upload that cannot be taken.
     """
-    try:
-        yield
-    except Refusal as refusal:
-        form.add_error(files if files and isinstance(refusal, BadFile) else field, str(refusal))
+    with attempt() as tried:
+        yield tried
+    if tried.refusal:
+        form.add_error(files if files and isinstance(tried.refusal, BadFile) else field, tried.why)
+
+
+def rebase(form: BaseForm, version: object, field: str = "based_on") -> None:
+    """Keep what was typed, but over the version that stands now, so that saving again is a choice."""
+    form.data = form.data.copy()  # type: ignore[attr-defined]
+    form.data[field] = str(version)  # type: ignore[index]
 
 
 @contextmanager
 def press(request: HttpRequest, level: int = messages.ERROR) -> Iterator[None]:
     """For a button without fields: turn a refusal into a message on the next page."""
-    try:
+    with attempt() as tried:
         yield
-    except Refusal as refusal:
-        messages.add_message(request, level, str(refusal))
+    if tried.refusal:
+        messages.add_message(request, level, tried.why)
 
 
 def status(request: HttpRequest) -> int:

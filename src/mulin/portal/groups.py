@@ -28,13 +28,12 @@ from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Changed, Refusal
+from mulin.core.refusals import Changed
 from mulin.core.saving import saved
-from mulin.core.submit import press, status, submit
+from mulin.core.submit import press, rebase, status, submit
 
 LISTED = 25
 SIGN_INS = 20
-WRONG = 422
 
 
 class GroupForm(forms.Form):
@@ -110,18 +109,13 @@ def group_page(request: Request, group: UUID) -> HttpResponse:
     initial = {name: getattr(row, name) for name in ("name", "name_en", "phone", "hours", "answers")}
     form = GroupForm(request.POST or None, initial={**initial, "based_on": actions.group_version(row)})
     if form.is_valid():
-        try:
+        with submit(form) as tried:
             actions.edit_group(group=row, by=viewer, now=timezone.now(), **form.cleaned_data)
-        except Changed as changed:
-            theirs = row
-            form.data = form.data.copy()  # type: ignore[attr-defined]
-            form.data["based_on"] = actions.group_version(row)  # type: ignore[index]
-            form.add_error(None, str(changed))
-        except Refusal as refusal:
-            form.add_error(None, str(refusal))
-        else:
             messages.success(request, _("改好了。"))
             return redirect("group", group)
+        if isinstance(tried.refusal, Changed):
+            theirs = row
+            rebase(form, actions.group_version(row))
     return _show(request, row, form=form if may_edit else None, theirs=theirs)
 
 
@@ -159,7 +153,7 @@ def new(request: Request) -> HttpResponse:
             row = actions.found_group(by=viewer, now=timezone.now(), **given)
             messages.success(request, _("登记好了。"))
             return redirect("group", row.uuid)
-    return render(request, "portal/group_new.html", {"form": form}, status=WRONG if form.is_bound else 200)
+    return render(request, "portal/group_new.html", {"form": form}, status=status(request))
 
 
 @page(verb="places.edit", get=False, post=True)

@@ -29,7 +29,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.days import local_day
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
 
 class Step(NamedTuple):
@@ -108,7 +108,7 @@ def new(request: Request) -> HttpResponse:
         with submit(form):
             made = actions.open_case(meeting=meeting, by=by, now=timezone.now(), **_arguments(form, by))
             return redirect("mediation:case", made.thread.number)
-    return render(request, "mediation/new.html", {"form": form}, status=WRONG if form.is_bound else 200)
+    return render(request, "mediation/new.html", {"form": form}, status=status(request))
 
 
 def _offered(request: Request, file: queries.File, sent: str) -> dict[str, Form]:

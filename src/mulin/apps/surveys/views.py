@@ -27,7 +27,7 @@ from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
 from mulin.core.places.queries import communities
 from mulin.core.records.days import local_day
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
 ROWS = 20
 WRONG = 20  # codes that did not fit, from one address in an hour
@@ -94,29 +94,26 @@ def answer(request: Request, number: str, *, coded: bool = True) -> HttpResponse
     questions = asking.worded(one)
     form = AnswerForm(request.POST or None, survey=one, questions=questions, coded=coded, communities=here)
     form.initial["community"] = viewer.home
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid() and not _refuse_guessing(request, form, coded=coded):
-            data = form.cleaned_data
-            with submit(form, "code" if coded else None):
-                kept = answers.answer(
-                    number=number,
-                    code=data.get("code", ""),
-                    filled=form.filled(),
-                    door=SurveyAnswer.Door.WEB if coded else SurveyAnswer.Door.OPEN,
-                    by=viewer,
-                    now=timezone.now(),
-                    person=Person.objects.filter(uuid=viewer.person).first() if viewer.person else None,
-                    key=data["key"],
-                )
-                if coded:
-                    limits.forget(f"survey-code:{limits.address_of(request)}")
-                messages.success(request, _("收到了，谢谢您。"), extra_tags=f"draft-survey-{number}")
-                voice = asking.voice_of(kept)
-                if voice:
-                    remember(request, voice, key=answers.slip_key(data["key"]))
-                    return redirect("voice:said", number=voice)
-                return redirect("surveys:survey", number=number)
+    if form.is_valid() and not _refuse_guessing(request, form, coded=coded):
+        data = form.cleaned_data
+        with submit(form, "code" if coded else None):
+            kept = answers.answer(
+                number=number,
+                code=data.get("code", ""),
+                filled=form.filled(),
+                door=SurveyAnswer.Door.WEB if coded else SurveyAnswer.Door.OPEN,
+                by=viewer,
+                now=timezone.now(),
+                person=Person.objects.filter(uuid=viewer.person).first() if viewer.person else None,
+                key=data["key"],
+            )
+            if coded:
+                limits.forget(f"survey-code:{limits.address_of(request)}")
+            messages.success(request, _("收到了，谢谢您。"), extra_tags=f"draft-survey-{number}")
+            voice = asking.voice_of(kept)
+            if voice:
+                remember(request, voice, key=answers.slip_key(data["key"]))
+                return redirect("voice:said", number=voice)
+            return redirect("surveys:survey", number=number)
     context = {"survey": one, "form": form, "coded": coded}
-    return render(request, "surveys/answer.html", context, status=status)
+    return render(request, "surveys/answer.html", context, status=status(request))

@@ -36,9 +36,9 @@ from mulin.core.places.actions import door
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import communities, community_path, community_title, full_address
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Changed, Refusal, need
+from mulin.core.refusals import Changed, need
 from mulin.core.saving import saved
-from mulin.core.submit import press, status, submit
+from mulin.core.submit import press, rebase, status, submit
 
 ROWS = 25
 WRONG = 422
@@ -190,7 +190,7 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
         stays = data["door"].strip() == home and data["community"].path == community_path(row.place_path)
         place = row.place if stays else _home(form, viewer)
         if place is not None:
-            try:
+            with submit(form) as tried:
                 actions.edit_person(
                     person=row,
                     name=data["name"],
@@ -201,16 +201,11 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
                     by=viewer,
                     now=timezone.now(),
                 )
-            except Changed as changed:
-                theirs = row
-                form.data = form.data.copy()  # type: ignore[attr-defined]
-                form.data["based_on"] = actions.person_version(row)  # type: ignore[index]
-                form.add_error(None, str(changed))
-            except Refusal as refusal:
-                form.add_error(None, str(refusal))
-            else:
                 messages.success(request, _("改好了。"))
                 return redirect("people:person", uuid)
+            if isinstance(tried.refusal, Changed):
+                theirs = row
+                rebase(form, actions.person_version(row))
     context = {"form": form, "person": row, "theirs": theirs, "phone_now": mask(row.phone)}
     return render(request, "people/edit.html", context, status=status(request))
 

@@ -21,12 +21,11 @@ from mulin.core.people.models import Merge, Person
 from mulin.core.people.phone import digits, mask
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import communities, community_path, full_address
-from mulin.core.refusals import Refusal
-from mulin.core.submit import press
+from mulin.core.refusals import attempt
+from mulin.core.submit import press, status
 
 FOUND = 20
 SHORTEST = 7  # digits of a telephone number
-WRONG = 422
 OTHER, BOTH = "other", "both"
 
 
@@ -66,29 +65,26 @@ def same(request: Request, uuid: UUID) -> HttpResponse:
     """Find the second record of somebody, compare the two, and merge them with one press."""
     viewer, person = request.viewer, _editable(request.viewer, uuid)
     asked = request.POST if request.method == "POST" else request.GET
-    chosen, words, refused = _uuid(asked.get(OTHER, "")), request.GET.get("q", "")[:120], ""
+    chosen, words = _uuid(asked.get(OTHER, "")), request.GET.get("q", "")[:120]
     if chosen is None:
         context = {"person": person, "words": words, "found": _found(person, words, viewer)}
         return render(request, "people/same.html", context)
     other = _editable(viewer, chosen)
-    if request.method == "POST":
-        taken = [name for name in CHOSEN if request.POST.get(name) == OTHER]
-        try:
+    with attempt() as tried:
+        if request.method == "POST":
+            taken = [name for name in CHOSEN if request.POST.get(name) == OTHER]
             two = request.POST.get(HOME) == BOTH
             actions.merge_people(keep=person, other=other, taken=taken, two_homes=two, by=viewer, now=timezone.now())
-        except Refusal as refusal:
-            refused = str(refusal)
-        else:
             messages.success(request, _("并成一份了。并错了，可以在这一页下面分开。"))
             return redirect("people:person", person.uuid)
     context = {
         "person": person,
         "other": other,
-        "refused": refused,
+        "refused": tried.why,
         "facts": _facts(person, other, asked),
         "figures": _figures(person, other),
     }
-    return render(request, "people/merge.html", context, status=WRONG if refused else 200)
+    return render(request, "people/merge.html", context, status=status(request))
 
 
 def _found(person: Person, words: str, viewer: Viewer) -> list[dict[str, Any]]:

@@ -20,9 +20,9 @@ from mulin.core.places import actions, geometry, queries
 from mulin.core.places.forms import NewPlaceForm, PlaceForm
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.table import place_table
-from mulin.core.refusals import Changed, Refusal
+from mulin.core.refusals import Changed
 from mulin.core.saving import saved
-from mulin.core.submit import status, submit
+from mulin.core.submit import rebase, status, submit
 
 ROWS = 25
 
@@ -52,18 +52,13 @@ def place(request: Request, uuid: UUID) -> HttpResponse:
     row, theirs = _get(request, uuid), None
     form = PlaceForm(request.POST or None, initial=_initial(row))
     if form.is_valid():
-        try:
+        with submit(form) as tried:
             _save(form.cleaned_data, row, request.viewer)
-        except Changed as changed:
-            theirs = row
-            form.data = form.data.copy()  # type: ignore[attr-defined]
-            form.data["based_on"] = actions.place_version(row)  # type: ignore[index]
-            form.add_error(None, str(changed))
-        except Refusal as refusal:
-            form.add_error(None, str(refusal))
-        else:
             messages.success(request, _("改好了。"))
             return redirect("places:place", uuid)
+        if isinstance(tried.refusal, Changed):
+            theirs = row
+            rebase(form, actions.place_version(row))
     below = Place.objects.filter(path__startswith=row.path).exclude(pk=row.pk).order_by("path")
     if file := saved(request, row.name, lambda: place_table(gate.visible(below, request.viewer, "export"))):
         return file

@@ -22,7 +22,7 @@ from mulin.core.access.person_lookup import named
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.refusals import Refusal
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
 WRONG = 422
 
@@ -91,4 +91,4 @@ def wrong_person(request: Request, uuid: UUID) -> HttpResponse:
             return redirect("care:pair", moved.pair.uuid)
     context = {"visit": row, "pair": row.pair, "form": form}
     with look(subjects=[row.pair.person.uuid], field="care", purpose=PURPOSE, by=viewer, now=now):
-        return render(request, "care/wrong_person.html", context, status=WRONG if form.is_bound else 200)
+        return render(request, "care/wrong_person.html", context, status=status(request))

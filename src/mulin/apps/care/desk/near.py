@@ -34,7 +34,7 @@ from mulin.core.places.queries import by_address, communities
 from mulin.core.saving import saved
 from mulin.core.submit import press, status, submit
 
-ROWS, WRONG = 20, 422
+ROWS = 20
 
 
 @page(verb=VERB, post=True)

@@ -26,7 +26,7 @@ from mulin.core.records import way_back
 from mulin.core.records.days import local_day
 from mulin.core.submit import press, status, submit
 
-WRONG, VISITS = 422, 12
+VISITS = 12
 
 
 def _get(request: Request, uuid: UUID) -> Pair:

@@ -30,7 +30,7 @@ from mulin.core.records.days import ZONE, local_day
 from mulin.core.refusals import Refusal
 from mulin.core.submit import press, status
 
-ROWS, ON_PAPER, WRONG = 50, 200, 422
+ROWS, ON_PAPER = 50, 200
 VERB = pairs.VERB
 
 

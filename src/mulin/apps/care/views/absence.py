@@ -15,9 +15,7 @@ from mulin.apps.care.models import Helper
 from mulin.core import gate
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day
-from mulin.core.submit import submit
-
-WRONG = 422
+from mulin.core.submit import status, submit
 
 
 def away_page(request: Request, helper: Helper, *, frame: str, back: str) -> HttpResponse:
@@ -35,7 +33,7 @@ def away_page(request: Request, helper: Helper, *, frame: str, back: str) -> Htt
             messages.success(request, _("请好假了。社区会告诉邻居，再找人替班。"))
             return redirect(back)
     context = {"helper": helper, "form": form, "layout": frame, "back": back}
-    return render(request, "care/away.html", context, status=WRONG if form.is_bound else 200)
+    return render(request, "care/away.html", context, status=status(request))
 
 
 @page(signed_in=True, post=True)

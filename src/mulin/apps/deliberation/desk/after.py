@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.desk.doing import WRONG, Act, Data, Sent, do, offered
+from mulin.apps.deliberation.desk.doing import Act, Data, Sent, do, offered
 from mulin.apps.deliberation.forms.after import (
     AnnotateForm,
     AnswerForm,
@@ -32,7 +32,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import procedures
 from mulin.core.pages import Request, page
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
 ROWS = 20
 FOLLOWING = {"talk": "council", "hearing": "council", "council": "appraisal"}
@@ -175,13 +175,13 @@ def keep_minutes(request: Request, number: str, what: str = "") -> HttpResponse:
 def opinions(request: Request, number: str) -> HttpResponse:
     """The opinions of a hearing, those without an answer first; each is answered with a reason."""
     row, viewer = kept(request, number), request.viewer
-    form, opened, status = None, None, 200
+    form, opened = None, None
     if request.method == "POST":
         wanted = request.POST.get("opinion", "")
         opened = next((one for one in row.opinions.values_list("uuid", flat=True) if str(one) == wanted), None)
         if opened is None:
             raise Http404
-        form, status = AnswerForm(request.POST, auto_id=f"{opened}_%s"), WRONG
+        form = AnswerForm(request.POST, auto_id=f"{opened}_%s")
         if form.is_valid():
             data = {name: form.cleaned_data[name] for name in ("answer", "reason")}
             with submit(form):
@@ -197,4 +197,4 @@ def opinions(request: Request, number: str) -> HttpResponse:
         for one in shown
     ]
     context = {"meeting": row, "page": shown, "opinions": listed, "opened": opened}
-    return render(request, "deliberation/opinions_desk.html", context, status=status)
+    return render(request, "deliberation/opinions_desk.html", context, status=status(request))

@@ -21,7 +21,7 @@ from mulin.core import gate
 from mulin.core.meetings.queries import OVER
 from mulin.core.pages import Request, page
 from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import attempt
 from mulin.core.submit import status
 
 
@@ -62,8 +62,8 @@ def count(request: Request, number: str, motion: UUID) -> HttpResponse:
     initial = {f"{one.channel}_{name}": getattr(one, name) for one in counts for name in NUMBERS}
     initial |= {name: sum(getattr(one, name) for one in counts) for name in ("area", "area_yes")}
     form = CorrectionForm(None if again else request.POST or None, initial=initial)
-    back, refused = "deliberation:keep_minutes" if meeting.state in OVER else "deliberation:room", None
-    try:
+    back = "deliberation:keep_minutes" if meeting.state in OVER else "deliberation:room"
+    with attempt() as tried:
         if again:
             actions.reopen(number=number, motion=motion, by=request.viewer, now=timezone.now())
             messages.success(request, _("这次表决不算，重新来议。"))
@@ -71,8 +71,6 @@ def count(request: Request, number: str, motion: UUID) -> HttpResponse:
         if form.is_valid():
             _correct(request, number, motion, form)
             return redirect(back, number)
-    except Refusal as refusal:
-        refused = refusal
     channels = [
         (
             Count.Channel(code).label,
@@ -89,7 +87,7 @@ def count(request: Request, number: str, motion: UUID) -> HttpResponse:
         "form": form,
         "channels": channels,
         "by_area": counting.procedure_of(read.held).by_area,
-        "refused": refused,
+        "refused": tried.refusal,
         "act": uuid4(),
         "back": back,
     }

@@ -17,8 +17,9 @@ from mulin.core import gate
 from mulin.core.meetings.actions import answer_invitation
 from mulin.core.meetings.forms.preparing import AnswerForm
 from mulin.core.meetings.models import Invitation
-from mulin.core.meetings.views.asked import WRONG, done
+from mulin.core.meetings.views.asked import done
 from mulin.core.pages import Request, page
+from mulin.core.submit import status
 
 
 @page(signed_in=True, post=True)
@@ -34,7 +35,7 @@ def invitation(request: Request, uuid: UUID) -> HttpResponse:
         messages.success(request, _("答复记下了。"))
         return redirect("deliberation:meeting", number)
     context = {"invitation": row, "meeting": row.meeting, "form": form, "when": when}
-    return render(request, "deliberation/invitation.html", context, status=WRONG if form.is_bound else 200)
+    return render(request, "deliberation/invitation.html", context, status=status(request))
 
 
 @page(signed_in=True, post=True)
@@ -46,6 +47,4 @@ def duty(request: Request, uuid: UUID) -> HttpResponse:
     if done(form, lambda data: actions.finish_duty(number=number, duty=uuid, by=by, now=now, **data)):
         messages.success(request, _("记下了。"))
         return redirect("deliberation:resolution", number)
-    return render(
-        request, "deliberation/duty.html", {"duty": row, "form": form}, status=WRONG if form.is_bound else 200
-    )
+    return render(request, "deliberation/duty.html", {"duty": row, "form": form}, status=status(request))

@@ -34,7 +34,7 @@ from mulin.core.places.actions import door
 from mulin.core.places.models import Place
 from mulin.core.places.queries import community_path
 from mulin.core.records.days import local_day
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
 
 def home_path(viewer: Viewer) -> str:
@@ -69,14 +69,11 @@ def diary(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     first = {"community": home_path(viewer), "heard_at": timezone.localtime(now), "uuid": uuids.uuid4()}
     form = DiaryForm(request.POST or None, communities=own_communities(viewer), initial=first)
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            with submit(form):
-                actions.write(note=note_of(form.cleaned_data, now), by=viewer, now=now)
-                messages.success(request, _("记进日记了，只有您自己看得到。"))
-                return redirect("diary:diary")
+    if form.is_valid():
+        with submit(form):
+            actions.write(note=note_of(form.cleaned_data, now), by=viewer, now=now)
+            messages.success(request, _("记进日记了，只有您自己看得到。"))
+            return redirect("diary:diary")
     year, words = _year(request), request.GET.get("q", "").strip()
     bound = [] if words else books(viewer)
     if words:
@@ -99,7 +96,7 @@ def diary(request: Request) -> HttpResponse:
         "owner": viewer.ref.removeprefix("login:"),
         "today": local_day(now),
     }
-    return render(request, "diary/diary.html", context, status=status)
+    return render(request, "diary/diary.html", context, status=status(request))
 
 
 @page(verb="voice.record")
@@ -202,7 +199,6 @@ def entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
     tagged = list(row.people.all())
     likely = tagged or queries.called(people, row.text)
     forms = _forms(request, row, viewer, what, people=people, likely=likely) if own else {}
-    status = 200
     if request.method == "POST":
         if what == "tag":
             chosen, household = request.POST.getlist("person"), request.POST.get("household", "")
@@ -210,7 +206,7 @@ def entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
             return redirect("diary:entry", uuid=uuid)
         if what not in _DOES:
             raise Http404
-        status, form = 422, forms[what]
+        form = forms[what]
         if form.is_valid():
             with submit(form):
                 said = _DOES[what](row, form.cleaned_data, viewer, now)
@@ -229,7 +225,7 @@ def entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
         "may_change": own and may_change(row.received_at, now),
         "today": local_day(now),
     }
-    return render(request, "diary/entry.html", context, status=status)
+    return render(request, "diary/entry.html", context, status=status(request))
 
 
 def _uuids(typed: list[str]) -> list[str]:

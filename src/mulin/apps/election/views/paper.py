@@ -18,7 +18,7 @@ from mulin.apps.election.queries.file import File, read
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf, local_sheet
 from mulin.core.records.queries import latest_day
-from mulin.core.refusals import Refusal
+from mulin.core.submit import press
 from mulin.engines import typeset
 from mulin.engines.typeset.press import Name
 
@@ -69,11 +69,9 @@ def notice(request: Request, number: str, name: str) -> HttpResponse:
 @page(verb=VERB)
 def paper(request: Request, number: str, name: str) -> HttpResponse:
     """Any paper but the ballots."""
-    try:
+    with press(request, messages.WARNING):
         return _print(request, read(number, request.viewer, "run"), PUBLIC | PRIVATE, name)
-    except Refusal as refusal:
-        messages.warning(request, str(refusal))
-        return redirect("election:keep", number)
+    return redirect("election:keep", number)
 
 
 @page(verb=VERB)

@@ -32,6 +32,7 @@ from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal, need
+from mulin.core.submit import status, submit
 
 FORMS = {
     "sign": SignForm,
@@ -45,12 +46,10 @@ FORMS = {
 
 @contextmanager
 def _refusals_on(form: forms.Form) -> Iterator[None]:
-    try:
+    with submit(form) as tried:
         yield
-    except Refusal as refusal:
-        if isinstance(refusal, AgeUnclear):
-            form.fields["of_age"].widget = forms.CheckboxInput()
-        form.add_error(None, str(refusal))
+    if isinstance(tried.refusal, AgeUnclear):
+        form.fields["of_age"].widget = forms.CheckboxInput()
 
 
 def _herself(viewer: Viewer) -> Person:
@@ -90,9 +89,7 @@ def start(request: Request, code: str) -> HttpResponse:
             person = herself or person_lookup.named(form, "who", by)
             made = demands.start(place=place, person=person, by=by, now=timezone.now(), **data)
             return redirect("governance:demand", made.thread.number)
-    return render(
-        request, "governance/start.html", {"place": place, "form": form}, status=WRONG if form.is_bound else 200
-    )
+    return render(request, "governance/start.html", {"place": place, "form": form}, status=status(request))
 
 
 def _act(request: Request, number: str, what: str, form: forms.Form) -> HttpResponse:

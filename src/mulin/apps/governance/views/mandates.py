@@ -16,9 +16,10 @@ from mulin.apps.governance.views.communities import community_of
 from mulin.core import gate
 from mulin.core.meetings import queries
 from mulin.core.meetings.rules.powers import subject_of
-from mulin.core.meetings.views.asked import WRONG, done, kept
+from mulin.core.meetings.views.asked import done, kept
 from mulin.core.pages import Request, page
 from mulin.core.places.permission import need_at
+from mulin.core.submit import status
 
 
 @page(verb="meeting.call", post=True)
@@ -31,7 +32,7 @@ def grant(request: Request, code: str) -> HttpResponse:
         messages.success(request, _("记下了。"))
         return redirect("governance:community", code)
     context = {"place": place, "form": form, "provisions": rules.MANDATES[place.kind]}
-    return render(request, "governance/grant.html", context, status=WRONG if form.is_bound else 200)
+    return render(request, "governance/grant.html", context, status=status(request))
 
 
 @page(everybody=True, post=True)
@@ -47,7 +48,7 @@ def mandate(request: Request, number: str) -> HttpResponse:
         "form": form if by.can("meeting.call", row.place.path) else None,
         "provisions": rules.MANDATES[row.place.kind],
     }
-    return render(request, "governance/mandate.html", context, status=WRONG if form.is_bound else 200)
+    return render(request, "governance/mandate.html", context, status=status(request))
 
 
 @page(verb="meeting.call", post=True)
@@ -64,4 +65,4 @@ def item(request: Request, number: str, order: int) -> HttpResponse:
         messages.success(request, _("记下了。"))
         return redirect("meetings:keep", number)
     context = {"meeting": meeting, "item": one, "form": form, "provisions": rules.MANDATES.get(meeting.place.kind)}
-    return render(request, "governance/item.html", context, status=WRONG if form.is_bound else 200)
+    return render(request, "governance/item.html", context, status=status(request))

@@ -16,10 +16,11 @@ from mulin.apps.governance.forms import VotesForm
 from mulin.apps.governance.models import Rating, Review
 from mulin.core import gate
 from mulin.core.meetings.models import Capacity, Listed, Meeting
-from mulin.core.meetings.views.asked import WRONG, done, kept
+from mulin.core.meetings.views.asked import done, kept
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
 from mulin.core.records.days import local_day
+from mulin.core.submit import status
 
 
 def _members(request: Request, meeting: Meeting) -> list[Listed]:
@@ -59,7 +60,7 @@ def rate(request: Request, number: str) -> HttpResponse:
         review = gate.get(Review.objects.all(), request.viewer, "read", meeting=meeting)
         return redirect("governance:rating", review.thread.number)
     context = {"meeting": meeting, "form": form, "provisions": rules.APPRAISALS.get(meeting.place.kind)}
-    return render(request, "governance/rate.html", context, status=WRONG if form.is_bound else 200)
+    return render(request, "governance/rate.html", context, status=status(request))
 
 
 @page(verb="meeting.call")

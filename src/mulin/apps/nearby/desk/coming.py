@@ -24,9 +24,9 @@ from mulin.core.places.queries import COMMUNITIES, community_title
 from mulin.core.places.walking import on
 from mulin.core.records.days import local_day
 from mulin.core.saving import saved
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
-ROWS, WRONG = 25, 422
+ROWS = 25
 
 
 @page(verb=VERB, post=True)
@@ -34,16 +34,14 @@ def coming(request: Request) -> HttpResponse:
     """Those who come now, and the form for another."""
     viewer, now = request.viewer, timezone.now()
     mine = Place.objects.filter(viewer.scope(VERB, "path"), kind__in=[Kind.STREET, *COMMUNITIES]).order_by("path")
-    form, status = ComingForm(request.POST or None, communities=mine, needs=needs()), 200
-    if request.method == "POST":
-        status = WRONG
-        if form.is_valid():
-            data = form.cleaned_data
-            place = data.pop("community")
-            with submit(form):
-                row = actions.offer(place=place, by=viewer, now=now, **data)
-                messages.success(request, _("加好了：%(name)s。") % {"name": row.name})
-                return redirect("nearby:coming")
+    form = ComingForm(request.POST or None, communities=mine, needs=needs())
+    if form.is_valid():
+        data = form.cleaned_data
+        place = data.pop("community")
+        with submit(form):
+            row = actions.offer(place=place, by=viewer, now=now, **data)
+            messages.success(request, _("加好了：%(name)s。") % {"name": row.name})
+            return redirect("nearby:coming")
     rows = (
         HomeService.objects.filter(viewer.scope(VERB)).filter(on(local_day(now))).order_by("place_path", "need", "pk")
     )
@@ -51,7 +49,7 @@ def coming(request: Request) -> HttpResponse:
         return file
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     context = {"form": form, "page": shown, "rows": [(row, community_title(row.place_path)) for row in shown]}
-    return render(request, "nearby/coming.html", context, status=status)
+    return render(request, "nearby/coming.html", context, status=status(request))
 
 
 @page(verb=VERB, get=False, post=True)

@@ -34,7 +34,7 @@ from mulin.core.places.address import LONGEST
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, point_of_door
 from mulin.core.places.walking import Ground, ground
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import attempt
 from mulin.core.submit import press, submit
 
 ROWS, WRONG, WIDE, MEETINGS = 20, 422, 1500, 20
@@ -169,19 +169,17 @@ def tried(request: Request, number: str, site: int) -> HttpResponse:
         raise Http404
     start = tuple(found["sites"][site - 1]["at"])
     shown = placing(known, request.GET, start=start, points=[start])
-    door, wrong = request.GET.get("door", "").replace("\x00", "")[:LONGEST], ""
-    if not shown.press(request.GET) and door.strip():
-        try:
+    door = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
+    with attempt() as sought:
+        if not shown.press(request.GET) and door.strip():
             shown.points = [point_of_door(row.place.path, door)]
             shown.middle = shown.points[0]
-        except Refusal as no:
-            wrong = str(no)
     lon, lat = shown.points[0] if shown.points else start
     context = told(row, now, everybody=False) | {
         "placing": shown,
         "number": site,
-        "door": door if wrong else "",
-        "wrong": wrong,
+        "door": door if sought.refusal else "",
+        "wrong": sought.why,
         "spot": f"{lon},{lat}",
         "tried": in_minutes(moved(known, row, site - 1, (lon, lat), now)),
         "key": ChangeForm().fields["key"].initial,

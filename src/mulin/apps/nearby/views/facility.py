@@ -22,9 +22,7 @@ from mulin.core.places.opening_hours_parser import kept
 from mulin.core.places.queries import community_title
 from mulin.core.places.walking import on
 from mulin.core.records.days import local_day
-from mulin.core.submit import submit
-
-WRONG = 422
+from mulin.core.submit import status, submit
 
 
 @page(everybody=True, post=True)
@@ -32,14 +30,12 @@ def facility(request: Request, uuid: UUID) -> HttpResponse:
     """What everybody may know of it, and the form that says what is not so."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get(Facility.objects.all(), viewer, "read", uuid=uuid)
-    form, status = ReportForm(request.POST or None), 200
-    if request.method == "POST":
-        status = WRONG
-        if form.is_valid():
-            with submit(form):
-                reports.report(facility=row, by=viewer, now=now, **form.cleaned_data)
-                messages.success(request, _("谢谢您，社区会去看看。看过以后，这里会改过来。"))
-                return redirect("nearby:facility", uuid)
+    form = ReportForm(request.POST or None)
+    if form.is_valid():
+        with submit(form):
+            reports.report(facility=row, by=viewer, now=now, **form.cleaned_data)
+            messages.success(request, _("谢谢您，社区会去看看。看过以后，这里会改过来。"))
+            return redirect("nearby:facility", uuid)
     local = timezone.localtime(now)
     waiting = Report.objects.filter(facility=row, looked_at=None).order_by("at").first()
     context = {
@@ -53,4 +49,4 @@ def facility(request: Request, uuid: UUID) -> HttpResponse:
         "waiting": waiting,
         "form": form,
     }
-    return render(request, "nearby/facility.html", context, status=status)
+    return render(request, "nearby/facility.html", context, status=status(request))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import datetime
-from typing import Any, cast
+from typing import Any
 
 from django import forms
 from django.contrib import messages
@@ -36,11 +36,11 @@ from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.refusals import Changed, Refusal
+from mulin.core.refusals import Changed, attempt
 from mulin.core.saving import saved
-from mulin.core.submit import status, submit
+from mulin.core.submit import rebase, status, submit
 
-ROWS, WRONG = 20, 422
+ROWS = 20
 
 
 def _viewer(request: Request) -> Viewer:
@@ -128,32 +128,18 @@ def write(request: Request, number: str) -> HttpResponse:
     form = WordsForm(request.POST, names=known, initial={"kind": row.kind})
     if form.is_valid():
         by, now, based_on = _viewer(request), timezone.now(), form.cleaned_data["based_on"] or 0
-        try:
+        with submit(form) as tried:
             writing.save(uuid=row.uuid, said=form.said(), based_on=based_on, by=by, now=now)
             if "send" in request.POST:
                 reviewing.send(uuid=row.uuid, by=by, now=now)
-        except Changed as changed:
-            row.refresh_from_db()
-            form.add_error(None, str(changed))
-            form = _again(form, row)
-            theirs = drafts.difference(form.data["text"], row, known)
-            return _shown(request, row, form=form, theirs=theirs)
-        except Refusal as refusal:
-            row.refresh_from_db()
-            form.add_error(None, str(refusal))
-            form = _again(form, row)
-        else:
             said = _("交上去了，等别人看过就能发布。") if "send" in request.POST else _("存好了。")
             messages.success(request, said, extra_tags=f"draft-article-{number}")
             return redirect("press:write", number=number)
+        row.refresh_from_db()
+        rebase(form, row.version)
+        if isinstance(tried.refusal, Changed):
+            return _shown(request, row, form=form, theirs=drafts.difference(form.data["text"], row, known))
     return _shown(request, row, form=form)
-
-
-def _again(form: WordsForm, row: Article) -> WordsForm:
-    """The same words over the version that stands now, so that saving again is a choice."""
-    form.data = form.data.copy()  # type: ignore[attr-defined]
-    form.data["based_on"] = str(row.version)  # type: ignore[index]
-    return form
 
 
 def _give_back(row: Article, form: NoteForm, by: Viewer, now: datetime) -> str:
@@ -215,17 +201,14 @@ def act(request: Request, number: str, what: str) -> HttpResponse:
         raise Http404
     row = found(request, number)
     made, name, do = ACTS[what]
-    form, refused = made(request.POST), ""
-    if form.is_valid():
-        try:
+    form = made(request.POST)
+    with attempt() as tried:
+        if form.is_valid():
             said = do(row, form, _viewer(request), timezone.now())
-        except Refusal as refusal:
-            refused = str(refusal)
-        else:
             messages.success(request, said)
             return redirect("press:write", number=number)
     row = found(request, number)
-    return _shown(request, row, **{name: form, "refused": refused})
+    return _shown(request, row, **{name: form, "refused": tried.why})
 
 
 @page(verb=PUBLISH, post=True)
@@ -238,7 +221,7 @@ def correct(request: Request, number: str) -> HttpResponse:
     form, theirs = CorrectionForm(request.POST or None, names=known, initial=CorrectionForm.words(row, known)), None
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
-        try:
+        with submit(form) as tried:
             writing.correct(
                 uuid=row.uuid,
                 said=form.said(),
@@ -247,15 +230,12 @@ def correct(request: Request, number: str) -> HttpResponse:
                 by=_viewer(request),
                 now=timezone.now(),
             )
-        except Refusal as refusal:
-            row.refresh_from_db()
-            form.add_error(None, str(refusal))
-            form = cast("CorrectionForm", _again(form, row))
-            if isinstance(refusal, Changed):
-                theirs = drafts.difference(data["text"], row, known)
-        else:
             messages.success(request, _("更正了，读者在文章下面看得到。"), extra_tags=f"draft-correct-{number}")
             return redirect("press:write", number=number)
+        row.refresh_from_db()
+        rebase(form, row.version)
+        if isinstance(tried.refusal, Changed):
+            theirs = drafts.difference(data["text"], row, known)
     context = {"article": row, "form": form, "theirs": theirs, **_marks(known)}
     return render(request, "press/correct.html", context, status=status(request))
 

@@ -27,8 +27,7 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.pages import Request, page
 from mulin.core.records import way_back
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal
-from mulin.core.submit import press, submit
+from mulin.core.submit import press, rebase, status, submit
 
 ROWS, WRONG = 20, 422
 
@@ -63,7 +62,7 @@ def begin(request: Request) -> HttpResponse:
             issue = actions.begin(place=said["place"], shape=form.shape(), by=viewer, now=now, key=said["key"])
             actions.reshape(uuid=issue.uuid, shape=form.shape(), by=viewer, now=now, site=_site(request))
             return redirect("press:issue_desk", issue.uuid)
-    return render(request, "press/issue_new.html", {"form": form}, status=WRONG if form.errors else 200)
+    return render(request, "press/issue_new.html", {"form": form}, status=status(request))
 
 
 def _shown(issue: Issue, more: Mapping[str, Any]) -> dict[str, Any]:
@@ -170,7 +169,7 @@ def slot(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
     form = SlotForm(request.POST or None, slot=piece, pages=row.most_pages, pictured=pictured)
     if request.method == "POST" and form.is_valid():
         version = form.cleaned_data["version"]
-        try:
+        with submit(form):
             people = form.cleaned_data.get("people", "")
             shown = people_shown(form.cleaned_data.get("shown", ""), viewer)
             with transaction.atomic():
@@ -179,12 +178,8 @@ def slot(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
                 )
                 if people or shown:
                     photos.name_people(issue=row, key=piece.key, people=people, shown=shown, by=viewer, now=now)
-        except Refusal as refusal:
-            form.add_error(None, str(refusal))
-            piece.refresh_from_db()
-            form.data = request.POST.copy()
-            form.data["version"] = str(piece.version)  # what she typed stays, beside what stands now
-        else:
             return redirect("press:issue_desk", uuid)
+        piece.refresh_from_db()
+        rebase(form, piece.version, "version")
     context = {"issue": row, "slot": piece, "form": form, "piece": now_stands}
-    return render(request, "press/issue_slot.html", context, status=WRONG if form.errors else 200)
+    return render(request, "press/issue_slot.html", context, status=status(request))

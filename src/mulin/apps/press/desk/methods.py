@@ -20,7 +20,7 @@ from mulin.core import gate
 from mulin.core.pages import Request, page
 from mulin.core.submit import press, status, submit
 
-ROWS, WRONG = 20, 422
+ROWS = 20
 
 
 @page(verb=WRITE, post=True)
@@ -51,7 +51,7 @@ def new(request: Request) -> HttpResponse:
         with submit(form):
             row = actions.write(card=form.card(), place=said["place"], by=viewer, now=timezone.now(), key=said["key"])
             return redirect("press:method_desk", row.thread.number)
-    return render(request, "press/method_new.html", {"form": form}, status=WRONG if form.is_bound else 200)
+    return render(request, "press/method_new.html", {"form": form}, status=status(request))
 
 
 @page(verb=WRITE, post=True)
@@ -69,7 +69,7 @@ def method(request: Request, number: str) -> HttpResponse:
             messages.success(request, _("大家看得到了。") if "show" in request.POST else _("存好了。"))
             return redirect("press:method_desk", number)
     context = {"method": row, "form": None if row.home else form, "may_publish": gate.may(viewer, PUBLISH, row)}
-    return render(request, "press/method_desk.html", context, status=WRONG if form.is_bound else 200)
+    return render(request, "press/method_desk.html", context, status=status(request))
 
 
 @page(verb=WRITE, get=False, post=True)

@@ -28,10 +28,10 @@ from mulin.core.places.walking import on
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
 from mulin.core.saving import saved
-from mulin.core.submit import press, submit
+from mulin.core.submit import press, status, submit
 from mulin.engines import typeset
 
-ROWS, WRONG = 25, 422
+ROWS = 25
 
 
 @page(verb=VERB)
@@ -54,23 +54,21 @@ def sign_list(request: Request) -> HttpResponse:
 @page(verb=VERB, post=True)
 def new(request: Request) -> HttpResponse:
     """Say where it stands; what it says is worked out."""
-    viewer, now, status = request.viewer, timezone.now(), 200
+    viewer, now = request.viewer, timezone.now()
     mine = Place.objects.filter(viewer.scope(VERB, "path"), kind__in=COMMUNITIES).order_by("kind", "path")
     needs = [(need.code, need.title) for need in Need.objects.filter(on(local_day(now))).order_by("order")]
     first = {"kind": "post", "needs": [code for code, _name in needs if code in USUAL], "heading": 0}
     form = SignForm(request.POST or None, communities=mine, needs=needs, initial=first)
-    if request.method == "POST":
-        status = WRONG
-        if form.is_valid():
-            data = form.cleaned_data
-            lon, lat = data["point"]
-            spot = Spot(lon, lat, data["heading"])
-            asked = {name: data[name] for name in ("kind", "name", "needs", "key")}
-            with submit(form):
-                row = signs.plan(place=data["community"], spot=spot, by=viewer, now=now, **asked)
-                messages.success(request, _("算好了。看一看，印出来就可以去立。"))
-                return redirect("press:sign", row.uuid)
-    return render(request, "press/sign_new.html", {"form": form}, status=status)
+    if form.is_valid():
+        data = form.cleaned_data
+        lon, lat = data["point"]
+        spot = Spot(lon, lat, data["heading"])
+        asked = {name: data[name] for name in ("kind", "name", "needs", "key")}
+        with submit(form):
+            row = signs.plan(place=data["community"], spot=spot, by=viewer, now=now, **asked)
+            messages.success(request, _("算好了。看一看，印出来就可以去立。"))
+            return redirect("press:sign", row.uuid)
+    return render(request, "press/sign_new.html", {"form": form}, status=status(request))
 
 
 def _row(request: Request, uuid: UUID) -> Sign:

@@ -25,9 +25,9 @@ from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, communities, community_title
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import attempt
 from mulin.core.saving import saved
-from mulin.core.submit import press, submit
+from mulin.core.submit import press, status, submit
 
 MANY = 30
 
@@ -55,19 +55,13 @@ def brief_list(request: Request) -> HttpResponse:
         return file
     places = Place.objects.filter(viewer.scope(acts.WRITE, "path"), kind__in=[Kind.STREET, *COMMUNITIES])
     form = NewForm(request.POST or None, places=places.order_by("path"))
-    if request.method == "POST":
-
-        def make() -> Brief:
-            data = form.cleaned_data
-            now = timezone.now()
-            return acts.make(asking=form.asking(), place=data["place"], by=viewer, now=now, key=data["key"])
-
-        made = _did(form, make)
-        if made is not None:
+    if form.is_valid():
+        data, now = form.cleaned_data, timezone.now()
+        with submit(form):
+            made = acts.make(asking=form.asking(), place=data["place"], by=viewer, now=now, key=data["key"])
             return redirect("reports:brief_choose", number=made.thread.number)
     shown = Paginator(evidence.briefs(viewer, "desk"), MANY).get_page(request.GET.get("page"))
-    status = 422 if form.errors else 200
-    return render(request, "reports/brief_list_desk.html", {"page": shown, "form": form}, status=status)
+    return render(request, "reports/brief_list_desk.html", {"page": shown, "form": form}, status=status(request))
 
 
 def _words(one: Brief) -> dict[str, Any]:
@@ -109,13 +103,9 @@ def choose(request: Request, number: str) -> HttpResponse:
     viewer, one = _of(request, number)
     if one.state != Brief.State.DRAFT:
         raise Http404
-    refused = ""
-    if request.method == "POST":
-        try:
+    with attempt() as tried:
+        if request.method == "POST":
             acts.choose(number=number, matters=request.POST.getlist("matter"), by=viewer)
-        except Refusal as refusal:
-            refused = str(refusal)
-        else:
             if "more" in request.POST:
                 return redirect(request.get_full_path())
             return redirect("reports:brief_desk", number=number)
@@ -132,10 +122,10 @@ def choose(request: Request, number: str) -> HttpResponse:
         "states": STATES,
         "categories": categories.names(),
         "communities": communities(),
-        "refused": refused,
+        "refused": tried.why,
         "ticked": request.POST.getlist("matter"),
     }
-    return render(request, "reports/brief_choose.html", context, status=422 if refused else 200)
+    return render(request, "reports/brief_choose.html", context, status=status(request))
 
 
 @page(verb="brief.write", get=False, post=True)

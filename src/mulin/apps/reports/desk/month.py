@@ -33,7 +33,8 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, community_path
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Entry
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import attempt
+from mulin.core.submit import status
 
 ROWS = 20
 BESIDE: dict[Any, tuple[str, ...]] = {
@@ -90,11 +91,10 @@ def month(request: Request, text: str) -> HttpResponse:
     one, place, places = asked(request, text)
     viewer = request.viewer
     typed: dict[str, str] = {}
-    status = 200
     if request.method == "POST":
         version = request.POST.get("version", "")
         section, words = request.POST.get("section", ""), request.POST.get("text", "")
-        try:
+        with attempt() as tried:
             write_note(
                 month=one,
                 section=section,
@@ -104,11 +104,9 @@ def month(request: Request, text: str) -> HttpResponse:
                 by=viewer,
                 now=timezone.now(),
             )
-        except Refusal as refusal:
-            typed, status = {"section": section, "text": words, "why": str(refusal)}, 422
-        else:
             messages.success(request, _("写好了。"))
             return redirect(f"{reverse('reports:month', args=[text])}?{urlencode({'place': one.place})}#{section}")
+        typed = {"section": section, "text": words, "why": tried.why}
     found = report(one, places, viewer, now=timezone.now())
     homes = {home.path: home.title for home in (*places, place)}
     context = {
@@ -131,7 +129,7 @@ def month(request: Request, text: str) -> HttpResponse:
         "typed": typed,
         "link": urlencode({"month": one.number, "report": 1} | ({"place": one.place} if one.place else {})),
     }
-    return render(request, "reports/month.html", context, status=status)
+    return render(request, "reports/month.html", context, status=status(request))
 
 
 @page(verb="office.see")

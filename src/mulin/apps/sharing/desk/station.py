@@ -27,7 +27,7 @@ from mulin.core.groups.queries import officers
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day, midnight
 from mulin.core.refusals import Refusal, need
-from mulin.core.submit import status, submit
+from mulin.core.submit import press, status, submit
 
 BATCH = 240
 
@@ -97,7 +97,7 @@ def sheet(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """The paper of a station."""
     viewer, now = request.viewer, timezone.now()
     station = stations.kept(viewer, uuid, now)
-    try:
+    with press(request, messages.WARNING):
         if what == "late":
             return paper.late(station, viewer, now)
         if what == "new":
@@ -109,10 +109,8 @@ def sheet(request: Request, uuid: UUID, what: str) -> HttpResponse:
         if what == "slip":
             reader = reader_of(request, timedelta(minutes=30))
             if reader is None:
-                raise Refusal(_("隔得太久了，请再扫一次卡。"))  # noqa: TRY301 - as every other sheet refuses
+                raise Refusal(_("隔得太久了，请再扫一次卡。"))
             hers = gate.visible(Loan.objects.filter(person=reader, station=station), viewer, "desk")
             return paper.slip(reader, list(hers.select_related(*JOINS).order_by("due_on", "pk")), now)
-    except Refusal as refusal:
-        messages.warning(request, str(refusal))
-        return redirect(f"{reverse('sharing:line')}?at={station.uuid}")
-    raise Http404
+        raise Http404
+    return redirect(f"{reverse('sharing:line')}?at={station.uuid}")

@@ -33,9 +33,8 @@ from mulin.core.pages import Request, page
 from mulin.core.places.models import Place
 from mulin.core.places.queries import communities, community_path
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal
 from mulin.core.saving import saved
-from mulin.core.submit import press
+from mulin.core.submit import press, status, submit
 
 ROWS, A_RUN = 30, 60  # doors on a page; forms in one print run
 OUTCOMES = (Invitation.Outcome.REFUSED, Invitation.Outcome.AWAY, Invitation.Outcome.EMPTY)
@@ -105,39 +104,35 @@ def sample(request: Request, number: str) -> HttpResponse:
     what = request.POST.get("what") or sent
     form = DrawForm(request.POST if what == "announce" else None)
     figures = FiguresForm(request.POST if what == "figures" else None)
-    status = 200
-    if request.method == "POST":
-        now, status = timezone.now(), 422
-        try:
-            if what == "announce" and form.is_valid():
-                sampling.announce(number=number, **form.cleaned_data, by=viewer, now=now)
-                messages.success(request, _("公布了。明天再来抽。"))
-                return redirect(request.path)
-            if what == "figures" and figures.is_valid():
-                population.set_figures(within=one.place_path, **figures.cleaned_data, by=viewer, now=now)
-                messages.success(request, _("记下了。"))
-                return redirect(request.path)
-            if what == "draw":
-                drawn = sampling.draw(number=number, by=viewer, now=now)
-                messages.success(request, _("抽好了，%(n)s 户。") % {"n": drawn})
-                return redirect("surveys:doors", number=number)
-        except Refusal as refusal:
-            if what == "draw":  # a button without fields
-                messages.error(request, str(refusal))
-                return redirect(request.path)
-            (figures if what == "figures" else form).add_error(None, str(refusal))
+    now = timezone.now()
+    if form.is_valid():
+        with submit(form):
+            sampling.announce(number=number, **form.cleaned_data, by=viewer, now=now)
+            messages.success(request, _("公布了。明天再来抽。"))
+            return redirect(request.path)
+    if figures.is_valid():
+        with submit(figures):
+            population.set_figures(within=one.place_path, **figures.cleaned_data, by=viewer, now=now)
+            messages.success(request, _("记下了。"))
+            return redirect(request.path)
+    if what == "draw":
+        with press(request):
+            drawn = sampling.draw(number=number, by=viewer, now=now)
+            messages.success(request, _("抽好了，%(n)s 户。") % {"n": drawn})
+            return redirect("surveys:doors", number=number)
+        return redirect(request.path)
     context = {
         "survey": one,
         "form": form,
         "figures": figures,
         "sizes": sum(frames.sizes(one).values()),
         "drawn": bool(one.frame_counts),
-        "sealed": one.seed_on is not None and one.seed_on < local_day(timezone.now()),
+        "sealed": one.seed_on is not None and one.seed_on < local_day(now),
         "whole": frames.whole(one),
         "known": _known(one),
         "people": one.counting == Counting.PERSON,
     }
-    return render(request, "surveys/sample.html", context, status=status)
+    return render(request, "surveys/sample.html", context, status=status(request))
 
 
 def _counters(viewer: Viewer, one: Survey) -> QuerySet[Place]:
@@ -152,12 +147,10 @@ def doors(request: Request, number: str) -> HttpResponse:
     if request.method == "POST":
         try:
             which = int(request.POST.get("door", "0") or 0)
-            outcome = request.POST.get("outcome", "")
-            sampling.visit(pk=which, outcome=outcome, by=viewer, now=timezone.now())
         except ValueError as bad:
             raise Http404 from bad
-        except Refusal as refusal:
-            messages.error(request, str(refusal))
+        with press(request):
+            sampling.visit(pk=which, outcome=request.POST.get("outcome", ""), by=viewer, now=timezone.now())
         return redirect(request.get_full_path())
     if file := saved(request, f"{one.title}：抽到的户", lambda: door_table(frames.doors(viewer, one))):
         return file

@@ -37,9 +37,8 @@ from mulin.core.pages import Request, page
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal
 from mulin.core.saving import saved
-from mulin.core.submit import press, submit
+from mulin.core.submit import press, status, submit
 
 ROWS = 30
 STILL_THERE = timedelta(hours=18)  # a stack begun in the afternoon and finished the next morning
@@ -70,11 +69,9 @@ def survey_list(request: Request) -> HttpResponse:
             return redirect("surveys:desk", number=yearly.begin(by=viewer, now=timezone.now()).thread.number)
         return redirect("surveys:list_desk")
     form = PlanForm(request.POST or None, places=_places(viewer), initial={"opens_on": today})
-    status = 200
     if request.method == "POST":
         if not runs:
             raise Http404
-        status = 422
         if form.is_valid():
             data = dict(form.cleaned_data)
             key = data.pop("key")
@@ -84,7 +81,7 @@ def survey_list(request: Request) -> HttpResponse:
     shown = Paginator(asking.surveys(viewer, "desk"), ROWS).get_page(request.GET.get("page"))
     whole = any(grant.verb == RUN and grant.path.count("/") <= 1 for grant in viewer.grants)
     context = {"page": shown, "form": form, "runs": runs, "whole": whole}
-    return render(request, "surveys/list_desk.html", context, status=status)
+    return render(request, "surveys/list_desk.html", context, status=status(request))
 
 
 def _watch(one: Survey) -> dict[str, Any]:
@@ -140,13 +137,10 @@ def survey(request: Request, number: str) -> HttpResponse:
     viewer, one = of(request, number)
     questions = asking.worded(one)
     form = QuestionForm(request.POST or None, before=questions)
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            with submit(form):
-                running.add_question(number=number, asked=form.question(), by=viewer)
-                return redirect(reverse("surveys:desk", args=[number]) + "#add")
+    if form.is_valid():
+        with submit(form):
+            running.add_question(number=number, asked=form.question(), by=viewer)
+            return redirect(reverse("surveys:desk", args=[number]) + "#add")
     context = {
         "survey": one,
         "steps": steps(one, len(questions)),
@@ -159,7 +153,7 @@ def survey(request: Request, number: str) -> HttpResponse:
         "going": _going(viewer, one) if one.state == Survey.State.OPEN else None,
         **(_watch(one) if one.state != Survey.State.DRAFT else {}),
     }
-    return render(request, "surveys/desk.html", context, status=status)
+    return render(request, "surveys/desk.html", context, status=status(request))
 
 
 def _acts(number: str, viewer: Viewer, request: Request) -> dict[str, tuple[Callable[[], object], str]]:
@@ -243,12 +237,10 @@ def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     last = rows.first()
     initial = {"door": last.door if last else "paper"}
     form = AnswerForm(request.POST or None, survey=one, questions=asking.worded(one), typed=True, initial=initial)
-    status = 200
     if request.method == "POST":
-        status = 422
         if form.is_valid():
             data = form.cleaned_data
-            try:
+            with submit(form, "code") as tried:
                 kept = answers.answer(
                     number=number,
                     code=data["code"],
@@ -261,11 +253,6 @@ def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
                     stack=stack,
                     key=data["key"],
                 )
-            except Refusal as refusal:
-                form.add_error("code", str(refusal))
-                if isinstance(refusal, answers.Answered):
-                    form.offer_change()
-            else:
                 voice = asking.voice_of(kept)
                 said = _("记下了。")
                 if voice:
@@ -274,6 +261,8 @@ def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
                     }
                 messages.success(request, said, extra_tags=f"draft-survey-stack-{number}")
                 return redirect(request.path)
+            if isinstance(tried.refusal, answers.Answered):
+                form.offer_change()
         form.begin_at_mistake()
     shown = Paginator(rows.prefetch_related("words"), ROWS).get_page(request.GET.get("page"))
-    return render(request, "surveys/stack.html", {"survey": one, "form": form, "page": shown}, status=status)
+    return render(request, "surveys/stack.html", {"survey": one, "form": form, "page": shown}, status=status(request))

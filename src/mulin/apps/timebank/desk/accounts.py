@@ -31,7 +31,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.queries import Candidate, candidate
 from mulin.core.people.which import MOST
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, attempt
 from mulin.core.saving import saved
 from mulin.core.submit import status, submit
 
@@ -42,22 +42,20 @@ SWITCHES: dict[str, str | Promise] = {"freeze": gettext_lazy("暂停了。"), "t
 @page(verb=VERB)
 def find(request: Request) -> HttpResponse:
     """From a name or a number to the card, or to those who may be meant; cards that have to be closed stand below."""
-    viewer, text, wrong = request.viewer, request.GET.get("q", "")[:120], ""
+    viewer, text = request.viewer, request.GET.get("q", "")[:120]
     several: list[Candidate] = []
     cards = gate.visible(Holder.objects.order_by("place_path", "account"), viewer, "desk")
     if file := saved(request, "爱心储蓄卡", lambda: card_table(cards, by=viewer, now=timezone.now())):
         return file
-    if text.strip():
-        try:
+    with attempt() as tried:
+        if text.strip():
             need_not_lost(text, viewer)
             found, sure = lookup(text, viewer)
             several = [candidate(one) for one in found[: MOST + 1]]
             if not found or (sure and len(found) == 1):
                 return redirect("timebank:account", (found[0] if found else card_of(text, viewer)).uuid)
-        except Refusal as refusal:
-            wrong = str(refusal)
-    context = {"text": text, "wrong": wrong, "several": several, "to_close": to_close(viewer)[:ROWS]}
-    return render(request, "timebank/find.html", context, status=WRONG if wrong else 200)
+    context = {"text": text, "wrong": tried.why, "several": several, "to_close": to_close(viewer)[:ROWS]}
+    return render(request, "timebank/find.html", context, status=WRONG if tried.refusal else 200)
 
 
 def _do(request: Request, person: Person, holder: Holder | None) -> str:
@@ -98,15 +96,12 @@ def _person(viewer: Viewer, uuid: UUID) -> Person:
 @page(verb=VERB, post=True)
 def account(request: Request, uuid: UUID) -> HttpResponse:
     """Her card: balance, lines, and what can be done. That it was looked at is written down for her."""
-    viewer, now, wrong = request.viewer, timezone.now(), ""
+    viewer, now = request.viewer, timezone.now()
     person = _person(viewer, uuid)
     holder = Holder.objects.filter(person=person).select_related("person").first()
-    if request.method == "POST":
-        try:
+    with attempt() as tried:
+        if request.method == "POST":
             messages.success(request, _do(request, person, holder))
-        except Refusal as refusal:
-            wrong = str(refusal)
-        else:
             return redirect("timebank:account", uuid)
     with look(subjects=[person.uuid], field="hours", purpose="爱心储蓄卡", by=viewer, now=now):
         card = statement_of(holder.account) if holder else None
@@ -121,9 +116,9 @@ def account(request: Request, uuid: UUID) -> HttpResponse:
         "waiting": Application.objects.filter(person=person, state=Application.State.ASKED),
         "expired": expired(holder.account, now) if holder else 0,
         "proofs": Proof.objects.filter(person=person, thread=None).order_by("-pk")[:5],
-        "wrong": wrong,
+        "wrong": tried.why,
     }
-    return render(request, "timebank/account.html", context, status=WRONG if wrong else 200)
+    return render(request, "timebank/account.html", context, status=status(request))
 
 
 def _redeem(request: Request, person: Person, form: MoveForm, by: Viewer) -> HttpResponse:

@@ -20,10 +20,11 @@ from mulin.apps.timebank.queries import served
 from mulin.apps.timebank.table import application_table
 from mulin.core import gate
 from mulin.core.pages import Request, page
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import attempt
 from mulin.core.saving import saved
+from mulin.core.submit import status
 
-ROWS, WRONG = 20, 422
+ROWS = 20
 State = Application.State
 
 
@@ -46,16 +47,13 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
     """One of them, with what stands on the card; whoever entered it cannot decide it."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
-    form, wrong = DeclineForm(request.POST if "why" in request.POST else None), ""
-    if request.method == "POST":
-        try:
-            if "why" not in request.POST:
-                applying.agree(row=row, by=viewer, now=now)
-            elif form.is_valid():
+    form = DeclineForm(request.POST if "why" in request.POST else None)
+    with attempt() as tried:
+        if request.method == "POST" and not form.errors:
+            if form.is_bound:
                 applying.decline(row=row, why=form.cleaned_data["why"], by=viewer, now=now)
-        except Refusal as refusal:
-            wrong = str(refusal)
-        if not wrong and not form.errors:
+            else:
+                applying.agree(row=row, by=viewer, now=now)
             if row.kind == Application.Kind.REDEEM and not form.is_bound:
                 messages.success(request, _("记下了。下一步：找一位邻居来帮。帮完了才从卡里扣时间。"))
                 return redirect(f"{reverse('timebank:desk')}?state=asked")
@@ -65,9 +63,9 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
     context = {
         "row": row,
         "form": form,
-        "wrong": wrong,
+        "wrong": tried.why,
         "had_part": applying.had_part(row, viewer),
         "left": balance(holder.account) if holder else 0,
         "pool": served.pool(),
     }
-    return render(request, "timebank/application.html", context, status=WRONG if wrong or form.errors else 200)
+    return render(request, "timebank/application.html", context, status=status(request))

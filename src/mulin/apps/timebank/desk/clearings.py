@@ -20,9 +20,10 @@ from mulin.apps.timebank.rules.sentences import spoken
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, attempt, need
+from mulin.core.submit import status
 
-ROWS, WRONG = 10, 422
+ROWS = 10
 
 
 def _hers(viewer: Viewer) -> QuerySet[Clearing]:
@@ -56,13 +57,10 @@ def _do(request: Request, by: Viewer) -> str:
 @page(verb=VERB, post=True)
 def clearings(request: Request) -> HttpResponse:
     """Every community with what it gave and got, and the settlements there were."""
-    viewer, wrong = request.viewer, ""
-    if request.method == "POST":
-        try:
+    viewer = request.viewer
+    with attempt() as tried:
+        if request.method == "POST":
             messages.success(request, _do(request, viewer))
-        except Refusal as refusal:
-            wrong = str(refusal)
-        else:
             return redirect("timebank:clearings")
     every = between.standing()
     titles, lines = {one.path: one.title for one in every}, {one.path: one.open for one in every}
@@ -85,9 +83,9 @@ def clearings(request: Request) -> HttpResponse:
         "keeps_street": clearing.keeps_street(viewer),
         "signs_for": clearing.signs_for(viewer),
         "objection": request.POST.get("objection", ""),
-        "wrong": wrong,
+        "wrong": tried.why,
     }
-    return render(request, "timebank/clearings.html", context, status=WRONG if wrong else 200)
+    return render(request, "timebank/clearings.html", context, status=status(request))
 
 
 @page(verb=VERB)

@@ -42,11 +42,11 @@ from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import community_title
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, attempt
 from mulin.core.saving import saved
 from mulin.core.submit import status, submit
 
-ROWS, WRONG = 20, 422
+ROWS = 20
 State = Help.State
 
 
@@ -257,19 +257,16 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
     now, what = timezone.now(), request.POST.get("do", "")
     late = row.state == State.PLANNED and row.planned_from and local_day(now) > record_by(local_day(row.planned_from))
-    form, wrong = (LateTimesForm if late else TimesForm).of(row, request.POST if "day" in request.POST else None), ""
+    form = (LateTimesForm if late else TimesForm).of(row, request.POST if "day" in request.POST else None)
     reason = WhyForm(request.POST if "why" in request.POST else None)
     names = {side: getattr(getattr(row, side), "name", "") for side in ("helper", "served")}
     people_form = PeopleForm(request.POST if "helper" in request.POST else None, initial=names)
     objection = ObjectionForm(request.POST if what == "object" or "words" in request.POST else None)
     answer = AnswerForm(request.POST if what == "answer" else None)
     sent: dict[str, Form] = {"refuse": reason, "people": people_form, "object": objection, "answer": answer}
-    if request.method == "POST":
-        try:
+    with attempt() as tried:
+        if request.method == "POST":
             messages.success(request, _do(what, row, sent.get(what, form), viewer))
-        except Refusal as refusal:
-            wrong = str(refusal)
-        else:
             return redirect("timebank:help", uuid)
     people = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
     context = {
@@ -279,7 +276,7 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
         "people_form": people_form,
         "objection": objection if objecting.can_object(row, now) else None,
         "answer": answer if correcting.impartial(row, viewer) else None,
-        "wrong": "" if any(one.errors for one in (form, reason, objection, answer)) else wrong,
+        "wrong": "" if any(one.errors for one in (form, reason, objection, answer)) else tried.why,
         "where": community_title(row.place_path),
         "worth": claims.worth(row) if row.state == State.CONFIRMED else row.minutes,
         "had_part": took_part(
@@ -288,7 +285,7 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
         "before": helps.others(row)[:5] if row.state in {State.CONFIRMED, State.HELD} else (),
         "account": Holder.objects.filter(person=row.helper).first() if row.helper else None,
     }
-    return render(request, "timebank/help.html", context, status=WRONG if wrong else 200)
+    return render(request, "timebank/help.html", context, status=status(request))
 
 
 @page(verb=VERB)

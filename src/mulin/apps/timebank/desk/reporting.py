@@ -16,8 +16,7 @@ from mulin.apps.timebank.table import report_table
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day, midnight
 from mulin.core.saving import saved
-
-WRONG = 422
+from mulin.core.submit import status
 
 
 @page(verb=VERB, post=True)
@@ -33,4 +32,4 @@ def report(request: Request) -> HttpResponse:
         messages.success(request, _("记下了。"))
         return redirect("timebank:report")
     context = {"form": form, "n": rows.count()}
-    return render(request, "timebank/report.html", context, status=WRONG if form.is_bound else 200)
+    return render(request, "timebank/report.html", context, status=status(request))

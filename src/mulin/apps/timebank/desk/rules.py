@@ -16,22 +16,20 @@ from mulin.apps.timebank.rules.laws import laws
 from mulin.apps.timebank.rules.packs import packs
 from mulin.core.pages import Request, page
 from mulin.core.records.calendar import VERB
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
-ROWS, WRONG = 20, 422
+ROWS = 20
 
 
 @page(verb=VERB, post=True)
 def rules(request: Request) -> HttpResponse:
     """Every set of rules with its days and its source."""
-    form, status = RulesForm(request.POST or None), 200
-    if request.method == "POST":
-        status = WRONG
-        if form.is_valid():
-            with submit(form):
-                ruling.choose(by=request.viewer, now=timezone.now(), **form.said())
-                messages.success(request, _("定好了。以前的时间还按以前的规则。"))
-                return redirect("timebank:rules")
+    form = RulesForm(request.POST or None)
+    if form.is_valid():
+        with submit(form):
+            ruling.choose(by=request.viewer, now=timezone.now(), **form.said())
+            messages.success(request, _("定好了。以前的时间还按以前的规则。"))
+            return redirect("timebank:rules")
     rows = [chosen(row) for row in RuleSet.objects.order_by("-starts_on")[:ROWS]]
     context = {"form": form, "rows": rows, "packs": packs().values(), "rules_end": rules_end(), "laws": laws()}
-    return render(request, "timebank/rules.html", context, status=status)
+    return render(request, "timebank/rules.html", context, status=status(request))

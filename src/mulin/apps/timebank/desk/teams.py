@@ -29,8 +29,9 @@ from mulin.core.people.models import Person
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
 from mulin.core.saving import saved
+from mulin.core.submit import status
 
-ROWS, WRONG = 25, 422
+ROWS = 25
 
 
 def _teams(viewer: Viewer) -> QuerySet[Group]:
@@ -59,7 +60,7 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
     belong = members(row, local_day(now), viewer=viewer)
     if file := saved(request, row.name, lambda: member_table(belong)):
         return file
-    form, status = MemberForm(request.POST if "name" in request.POST else None), 200
+    form = MemberForm(request.POST if "name" in request.POST else None)
     if request.method == "POST":
         try:
             if "leave" in request.POST:
@@ -75,7 +76,6 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
         if not form.errors:
             messages.success(request, _("记好了。"))
             return redirect("timebank:team", uuid)
-        status = WRONG
     today = local_day(now)
     context = {
         "team": row,
@@ -85,7 +85,7 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
         "may_edit": gate.may(viewer, "edit", row),
         "form": form,
     }
-    return render(request, "timebank/team.html", context, status=status)
+    return render(request, "timebank/team.html", context, status=status(request))
 
 
 @page(verb=VERB)

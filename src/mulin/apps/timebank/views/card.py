@@ -26,10 +26,10 @@ from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal
-from mulin.core.submit import press, submit
+from mulin.core.refusals import Refusal, attempt
+from mulin.core.submit import press, status, submit
 
-ROWS, ASKED, WRONG = 10, 3, 422
+ROWS, ASKED = 10, 3
 LATELY = timedelta(days=30)  # so long help she was given stays on her page, for her to object to
 State = Help.State
 
@@ -47,16 +47,14 @@ def mine(request: Request) -> HttpResponse:
     """Balance, lines, and help under way; the form asks for help or offers it."""
     viewer, now = request.viewer, timezone.now()
     person = _self(viewer)
-    form, status = AskForm(request.POST or None), 200
-    if request.method == "POST":
-        status = WRONG
-        if form.is_valid():
-            data = form.cleaned_data
-            offers = data.pop("side") == "offer"
-            with submit(form):
-                helping.ask(person=person, offers=offers, by=viewer, now=now, **data)
-                messages.success(request, _("记下了。社工找到合适的邻居，就来跟您约时间。"))
-                return redirect("timebank:mine")
+    form = AskForm(request.POST or None)
+    if form.is_valid():
+        data = form.cleaned_data
+        offers = data.pop("side") == "offer"
+        with submit(form):
+            helping.ask(person=person, offers=offers, by=viewer, now=now, **data)
+            messages.success(request, _("记下了。社工找到合适的邻居，就来跟您约时间。"))
+            return redirect("timebank:mine")
     holder = Holder.objects.filter(person=person).first()
     card = statement_of(holder.account) if holder else None
     over = Q(state__in=[State.CREDITED, State.DROPPED], objected_at=None)
@@ -72,7 +70,7 @@ def mine(request: Request) -> HttpResponse:
         "asked": Application.objects.filter(person=person).order_by("-pk")[:ASKED],
         "moves": [(what, MOVES[what][0]) for what in OWN if (holder or what == "grant") and not person.left_on],
     }
-    return render(request, "timebank/mine.html", context, status=status)
+    return render(request, "timebank/mine.html", context, status=status(request))
 
 
 def _side(row: Help, person: Person) -> str:
@@ -120,28 +118,25 @@ def _do(what: str, row: Help, form: TimesForm, by: Viewer) -> None:
 @never_cache
 def own_help(request: Request, uuid: UUID) -> HttpResponse:
     """One help of hers: the helper says when it was, the one served says that it was so."""
-    viewer, wrong = request.viewer, ""
+    viewer = request.viewer
     person = _self(viewer)
     row = gate.get(helps.of_person(viewer.person), viewer, "read", uuid=uuid)
     form = TimesForm.of(row, request.POST if "day" in request.POST else None)
     objection = ObjectionForm(request.POST if request.POST.get("do") == "object" else None)
-    if request.method == "POST" and not objection.errors:
-        try:
+    with attempt() as tried:
+        if request.method == "POST" and not objection.errors:
             if objection.is_bound:
                 objecting.object_to(row=row, by=viewer, now=timezone.now(), **objection.cleaned_data)
                 messages.success(request, _("记下了，社工今天会来问清楚。"))
                 return redirect("timebank:own_help", uuid)
             _do(request.POST.get("do", ""), row, form, viewer)
-        except Refusal as refusal:
-            wrong = str(refusal)
-        else:
             messages.success(request, _("记下了，谢谢您。"))
             return redirect("timebank:mine")
     context = {
         "row": row,
         "side": _side(row, person),
         "form": form,
-        "wrong": "" if form.errors else wrong,
+        "wrong": "" if form.errors else tried.why,
         "objection": objection if objecting.can_object(row, timezone.now()) else None,
     }
-    return render(request, "timebank/own_help.html", context, status=WRONG if wrong or objection.errors else 200)
+    return render(request, "timebank/own_help.html", context, status=status(request))

@@ -30,7 +30,6 @@ from mulin.core.places.actions import door
 from mulin.core.places.models import Place
 from mulin.core.places.queries import communities, community_path
 from mulin.core.records.days import ZONE, local_day
-from mulin.core.refusals import Refusal
 from mulin.core.submit import submit
 
 ROWS = 50
@@ -85,13 +84,12 @@ def save(
     """
     data = form.cleaned_data
     place: Place = data["community"]
-    try:
+    with submit(form, "door") as tried:
         if wrong and _door_of(wrong) == data["door"] and wrong.place_path.startswith(place.path):
             place = wrong.place
         elif data["door"].strip():
             place = door(community=place, text=data["door"], by=viewer, now=now)
-    except Refusal as refusal:
-        form.add_error("door", str(refusal))
+    if tried.refusal:
         return None
 
     def record() -> Slip:

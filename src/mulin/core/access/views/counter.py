@@ -18,11 +18,11 @@ from mulin.core import gate
 from mulin.core.access import actions, paper, qr, queries, tokens
 from mulin.core.access.forms import IssueCardForm, OnceForm
 from mulin.core.access.models import Card
-from mulin.core.access.refusals import Refused
 from mulin.core.groups.models import Group
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
 from mulin.core.places.queries import community_of
+from mulin.core.submit import status, submit
 
 
 def _person(request: Request, uuid: UUID) -> Person:
@@ -44,30 +44,22 @@ def cards(request: Request, person: UUID) -> HttpResponse:
     """The cards of a resident, and a new one."""
     holder = _person(request, person)
     form = IssueCardForm(request.POST or None)
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            data = form.cleaned_data
-            try:
-                issued = actions.issue_card(
-                    holder, by=request.viewer, now=timezone.now(), pin=data["pin"], key=data["key"]
-                )
-            except Refused as refused:
-                form.add_error("pin", str(refused))
-            else:
-                address = card_address(request, issued.token)
-                context = {
-                    "issued": issued,
-                    "person": holder,
-                    "home": community_of(holder.place_path),
-                    "number": tokens.grouped(issued.card.number),
-                    "pin": f"{issued.pin[:3]} {issued.pin[3:]}",
-                    "qr": qr.svg(address, _("邻里卡的二维码")),
-                }
-                return render(request, "access/card_paper.html", context)
+    if form.is_valid():
+        data = form.cleaned_data
+        with submit(form, "pin"):
+            issued = actions.issue_card(holder, by=request.viewer, now=timezone.now(), pin=data["pin"], key=data["key"])
+            address = card_address(request, issued.token)
+            context = {
+                "issued": issued,
+                "person": holder,
+                "home": community_of(holder.place_path),
+                "number": tokens.grouped(issued.card.number),
+                "pin": f"{issued.pin[:3]} {issued.pin[3:]}",
+                "qr": qr.svg(address, _("邻里卡的二维码")),
+            }
+            return render(request, "access/card_paper.html", context)
     rows = [(row, tokens.grouped(row.number)) for row in queries.cards_of(holder)[:20]]
-    return render(request, "access/cards.html", {"person": holder, "cards": rows, "form": form}, status=status)
+    return render(request, "access/cards.html", {"person": holder, "cards": rows, "form": form}, status=status(request))
 
 
 @page(verb="card.issue", get=False, post=True)
@@ -107,16 +99,10 @@ def unit_link(request: Request, group: UUID) -> HttpResponse:
     if not viewer.can("card.issue", unit.place_path):
         raise Http404
     form = OnceForm(request.POST or None)
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            try:
-                made = actions.make_unit_link(unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
-            except Refused as refused:
-                form.add_error(None, str(refused))
-            else:
-                address = request.build_absolute_uri(reverse("access:link")) + "?" + urlencode({"t": made.token})
-                context = {"unit": unit, "made": made, "address": address, "qr": qr.svg(address, _("进门链接的二维码"))}
-                return render(request, "access/link_paper.html", context)
-    return render(request, "access/unit_link.html", {"unit": unit, "form": form}, status=status)
+    if form.is_valid():
+        with submit(form):
+            made = actions.make_unit_link(unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
+            address = request.build_absolute_uri(reverse("access:link")) + "?" + urlencode({"t": made.token})
+            context = {"unit": unit, "made": made, "address": address, "qr": qr.svg(address, _("进门链接的二维码"))}
+            return render(request, "access/link_paper.html", context)
+    return render(request, "access/unit_link.html", {"unit": unit, "form": form}, status=status(request))

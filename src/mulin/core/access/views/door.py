@@ -22,6 +22,7 @@ from mulin.core.access.refusals import Refused, WrongPassword
 from mulin.core.access.viewers import viewer_of
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day
+from mulin.core.submit import status, submit
 
 
 @page(everybody=True)
@@ -38,20 +39,14 @@ def door(request: Request) -> HttpResponse:
 def password(request: Request, kind: str) -> HttpResponse:
     """Name and password, for workers and for units."""
     form = PasswordForm(request.POST or None, initial={"next": request.GET.get("next", "")})
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            data, now = form.cleaned_data, timezone.now()
-            try:
-                login = actions.sign_in_by_password(
-                    username=data["username"], password=data["password"], address=address_of(request), now=now
-                )
-            except Refused as refused:
-                form.add_error(None, str(refused))
-            else:
-                return _after_password(request, login, onward=data["next"], now=now)
-    return render(request, "access/password.html", {"form": form, "kind": kind}, status=status)
+    if form.is_valid():
+        data, now = form.cleaned_data, timezone.now()
+        with submit(form):
+            login = actions.sign_in_by_password(
+                username=data["username"], password=data["password"], address=address_of(request), now=now
+            )
+            return _after_password(request, login, onward=data["next"], now=now)
+    return render(request, "access/password.html", {"form": form, "kind": kind}, status=status(request))
 
 
 def _after_password(request: Request, login: Login, *, onward: str, now: datetime) -> HttpResponse:
@@ -87,18 +82,12 @@ def new_password(request: Request) -> HttpResponse:
     if login is None or login.first_until is None:
         return redirect("access:door")
     form = NewPasswordForm(request.POST or None)
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            by = viewer_of(login, today=local_day(now), powers=False)
-            try:
-                actions.set_password(login, password=form.cleaned_data["password"], by=by)
-            except Refused as refused:
-                form.add_error("password", str(refused))
-            else:
-                return _after_password(request, login, onward=pending.onward(request), now=now)
-    return render(request, "access/new_password.html", {"form": form, "login": login}, status=status)
+    if form.is_valid():
+        by = viewer_of(login, today=local_day(now), powers=False)
+        with submit(form, "password"):
+            actions.set_password(login, password=form.cleaned_data["password"], by=by)
+            return _after_password(request, login, onward=pending.onward(request), now=now)
+    return render(request, "access/new_password.html", {"form": form, "login": login}, status=status(request))
 
 
 @page(everybody=True, post=True)
@@ -112,22 +101,16 @@ def second(request: Request) -> HttpResponse:
     if login is None or phone is None or login.first_until is not None:
         return redirect("access:door")
     form = CodeForm(request.POST or None)
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            try:
-                factor = actions.prove_second_factor(login, code=form.cleaned_data["code"], now=now)
-            except Refused as refused:
-                form.add_error("code", str(refused))
-            else:
-                onward = pending.onward(request)
-                return let_in(request, login, how=sessions.PASSWORD, onward=onward, factor=factor)
+    if form.is_valid():
+        with submit(form, "code"):
+            factor = actions.prove_second_factor(login, code=form.cleaned_data["code"], now=now)
+            onward = pending.onward(request)
+            return let_in(request, login, how=sessions.PASSWORD, onward=onward, factor=factor)
     context = {"form": form, "login": login}
     if not phone.confirmed:
         context["qr"] = qr.svg(phone.config_url, _("给手机扫的二维码"))
         context["secret"] = phone.written_key
-    return render(request, "access/second.html", context, status=status)
+    return render(request, "access/second.html", context, status=status(request))
 
 
 @page(everybody=True, get=False, post=True)
@@ -147,26 +130,20 @@ def change_password(request: Request) -> HttpResponse:
     if not login.has_usable_password():
         return redirect("access:door")
     form = ChangePasswordForm(request.POST or None)
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            data, now = form.cleaned_data, timezone.now()
-            try:
-                actions.sign_in_by_password(
-                    username=login.username, password=data["old"], address=address_of(request), now=now
-                )
-            except WrongPassword:
-                form.add_error("old", _("现在的密码不对。"))
-            except Refused as refused:
-                form.add_error("old", str(refused))
-            else:
-                try:
-                    actions.set_password(login, password=data["password"], by=request.viewer)
-                except Refused as refused:
-                    form.add_error("password", str(refused))
-                else:
-                    auth.update_session_auth_hash(request, login)
-                    messages.success(request, _("密码换好了。别处的登录都已退出。"))
-                    return redirect("access:door")
-    return render(request, "access/change_password.html", {"form": form}, status=status)
+    if form.is_valid():
+        data, now = form.cleaned_data, timezone.now()
+        try:
+            actions.sign_in_by_password(
+                username=login.username, password=data["old"], address=address_of(request), now=now
+            )
+        except WrongPassword:
+            form.add_error("old", _("现在的密码不对。"))
+        except Refused as refused:
+            form.add_error("old", str(refused))
+        else:
+            with submit(form, "password"):
+                actions.set_password(login, password=data["password"], by=request.viewer)
+                auth.update_session_auth_hash(request, login)
+                messages.success(request, _("密码换好了。别处的登录都已退出。"))
+                return redirect("access:door")
+    return render(request, "access/change_password.html", {"form": form}, status=status(request))

@@ -17,10 +17,10 @@ from mulin.core import gate
 from mulin.core.access import actions
 from mulin.core.access.forms import KeyForm, OnceForm
 from mulin.core.access.models import ApiKey
-from mulin.core.access.refusals import Refused
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Place
 from mulin.core.places.queries import street
+from mulin.core.submit import status, submit
 
 ROWS = 20
 
@@ -41,23 +41,17 @@ def key_list(request: Request) -> HttpResponse:
     if not viewer.can("access.manage", whole.path):
         raise Http404  # a key opens the whole street, so only who manages all of it
     form = KeyForm(request.POST or None)
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            data = form.cleaned_data
-            try:
-                made = actions.make_key(
-                    whole, name=data["name"], scope=data["scope"], by=viewer, now=timezone.now(), key=data["key"]
-                )
-            except Refused as refused:
-                form.add_error(None, str(refused))
-            else:
-                return render(request, "access/key_paper.html", {"made": made})
+    if form.is_valid():
+        data = form.cleaned_data
+        with submit(form):
+            made = actions.make_key(
+                whole, name=data["name"], scope=data["scope"], by=viewer, now=timezone.now(), key=data["key"]
+            )
+            return render(request, "access/key_paper.html", {"made": made})
     rows = gate.visible(ApiKey.objects.all(), viewer, "list").order_by(F("revoked_at").desc(nulls_first=True), "-pk")
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     context = {"page": shown, "form": form, "once": OnceForm()}
-    return render(request, "access/keys.html", context, status=status)
+    return render(request, "access/keys.html", context, status=status(request))
 
 
 @page(verb="access.manage", get=False, post=True)

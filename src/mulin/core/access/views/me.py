@@ -20,7 +20,7 @@ from mulin.core.people.personal_data import Part
 from mulin.core.records.days import local_day
 from mulin.core.submit import status, submit
 
-ROWS, WRONG = 20, 422
+ROWS = 20
 Kind = DataRequest.Kind
 
 

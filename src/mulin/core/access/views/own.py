@@ -21,14 +21,13 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.access.forms import AwayForm
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.naming import fields, names_for_her
-from mulin.core.access.refusals import Refused
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
 from mulin.core.records.days import local_day
-from mulin.core.submit import status
+from mulin.core.submit import status, submit
 
-PAGE, WRONG = 20, 422
+PAGE = 20
 HANDED_OVER = [role.code for role in ROLES.values() if MANAGE not in role.verbs]
 
 
@@ -87,11 +86,8 @@ def away(request: Request) -> HttpResponse:
     given = {"starts_on": today, "ends_on": today + timedelta(days=7)}
     form = AwayForm(request.POST or None, grants=own, colleagues=_colleagues(viewer), initial=given)
     if form.is_valid():
-        try:
+        with submit(form):
             actions.stand_in(by=viewer, now=now, **form.cleaned_data)
-        except Refused as refused:
-            form.add_error(None, str(refused))
-        else:
             messages.success(request, _("说好了：那几天这一位看得到、做得了您的事，过后就没有了。"))
             return redirect("access:away")
     standing = RoleGrant.objects.filter(ended_at=None, ends_on__gte=today).exclude(stands_for=None)

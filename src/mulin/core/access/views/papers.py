@@ -18,9 +18,11 @@ from django.views.decorators.debug import sensitive_post_parameters
 
 from mulin.core.access import actions, limits, pending, queries, sessions, tokens
 from mulin.core.access.forms import CardForm
-from mulin.core.access.refusals import Refused, TooManyTries
+from mulin.core.access.refusals import TooManyTries
 from mulin.core.access.views.door import let_in
 from mulin.core.pages import Request, page
+from mulin.core.refusals import attempt
+from mulin.core.submit import status, submit
 
 CARD, LINK = "access.card", "access.link"
 TRIES, WINDOW = 30, timedelta(minutes=10)  # wrong ones, of one address: a service centre shares one
@@ -47,23 +49,17 @@ def card(request: Request) -> HttpResponse:
         return cleaned
     macs = request.session.get(CARD)
     form = CardForm(request.POST or None, read=bool(macs), initial={"next": request.GET.get("next", "")})
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            data, now = form.cleaned_data, timezone.now()
-            try:
-                here = f"card:{limits.address_of(request)}"
-                if not limits.hit(here, limit=TRIES, window=WINDOW, now=now):
-                    raise TooManyTries
-                shown = queries.card_by_macs(macs) if macs else queries.card_by_number(data["number"])
-                login = actions.sign_in_by_card(shown, pin=data["pin"], now=now)
-            except Refused as refused:
-                form.add_error("pin", str(refused))
-            else:
-                limits.give_back(here)
-                return let_in(request, login, how=sessions.CARD, onward=data["next"])
-    return render(request, "access/card.html", {"form": form, "read": bool(macs)}, status=status)
+    if form.is_valid():
+        data, now = form.cleaned_data, timezone.now()
+        with submit(form, "pin"):
+            here = f"card:{limits.address_of(request)}"
+            if not limits.hit(here, limit=TRIES, window=WINDOW, now=now):
+                raise TooManyTries
+            shown = queries.card_by_macs(macs) if macs else queries.card_by_number(data["number"])
+            login = actions.sign_in_by_card(shown, pin=data["pin"], now=now)
+            limits.give_back(here)
+            return let_in(request, login, how=sessions.CARD, onward=data["next"])
+    return render(request, "access/card.html", {"form": form, "read": bool(macs)}, status=status(request))
 
 
 @page(everybody=True, post=True)
@@ -75,13 +71,10 @@ def link(request: Request) -> HttpResponse:
     macs = request.session.get(LINK)
     shown = queries.link_by_macs(macs) if macs else None
     now = timezone.now()
-    refusal, status = "", 200
-    if request.method == "POST":
-        try:
+    with attempt() as tried:
+        if request.method == "POST":
             login = actions.use_unit_link(shown, now=now)
-        except Refused as refused:
-            refusal, status = str(refused), 422
-        else:
             return let_in(request, login, how=sessions.LINK, onward="")
     fresh = shown is not None and shown.used_at is None and shown.expires_at > now
-    return render(request, "access/link.html", {"link": shown if fresh else None, "refusal": refusal}, status=status)
+    context = {"link": shown if fresh else None, "refusal": tried.why}
+    return render(request, "access/link.html", context, status=status(request))

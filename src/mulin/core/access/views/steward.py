@@ -25,7 +25,6 @@ from mulin.core.access.forms import (
 )
 from mulin.core.access.models import Card, Login, RoleGrant, SecondFactor
 from mulin.core.access.person_lookup import named
-from mulin.core.access.refusals import Refused
 from mulin.core.access.table import login_table, role_name, roles, where
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -34,7 +33,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.records.days import local_day
 from mulin.core.records.writing import writing
 from mulin.core.saving import saved
-from mulin.core.submit import submit
+from mulin.core.submit import press, status, submit
 
 PAGE = 20
 COMMUNITY_AND_ABOVE = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE)
@@ -80,17 +79,11 @@ def new_login(request: Request, kind: str) -> HttpResponse:
         if kind == "staff"
         else UnitForm(request.POST or None, groups=_units(viewer))
     )
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            try:
-                login, first = _open(form, viewer)
-            except Refused as refused:
-                form.add_error(None, str(refused))
-            else:
-                return render(request, "access/first_password.html", {"login": login, "first": first})
-    return render(request, "access/new_login.html", {"form": form, "kind": kind}, status=status)
+    if form.is_valid():
+        with submit(form):
+            login, first = _open(form, viewer)
+            return render(request, "access/first_password.html", {"login": login, "first": first})
+    return render(request, "access/new_login.html", {"form": form, "kind": kind}, status=status(request))
 
 
 def _open(form: StaffForm | UnitForm, viewer: Viewer) -> tuple[Login, str]:
@@ -148,26 +141,20 @@ def login(request: Request, login: UUID) -> HttpResponse:
         messages.success(request, _("记下了。"))
         return redirect("access:login", login=row.uuid)
     form = GrantForm(None if linking else request.POST or None, places=_places(viewer))
-    status = 200
-    if request.method == "POST":
-        status = 422
-        if form.is_valid():
-            data = form.cleaned_data
-            try:
-                actions.grant_role(
-                    row,
-                    role=data["role"],
-                    place=data["place"],
-                    ends_on=data["ends_on"],
-                    by=viewer,
-                    now=now,
-                    key=data["key"],
-                )
-            except Refused as refused:
-                form.add_error(None, str(refused))
-            else:
-                messages.success(request, _("角色给好了，马上生效。"))
-                return redirect("access:login", login=row.uuid)
+    if form.is_valid():
+        data = form.cleaned_data
+        with submit(form):
+            actions.grant_role(
+                row,
+                role=data["role"],
+                place=data["place"],
+                ends_on=data["ends_on"],
+                by=viewer,
+                now=now,
+                key=data["key"],
+            )
+            messages.success(request, _("角色给好了，马上生效。"))
+            return redirect("access:login", login=row.uuid)
     grants = RoleGrant.objects.filter(login=row).select_related("place").order_by("-pk")[:50]
     today = local_day(now)
     context = {
@@ -181,7 +168,7 @@ def login(request: Request, login: UUID) -> HttpResponse:
         "resident": resident,
         "once": OnceForm(),
     }
-    return render(request, "access/login.html", context, status=status)
+    return render(request, "access/login.html", context, status=status(request))
 
 
 @page(verb="access.manage", get=False, post=True)
@@ -195,11 +182,8 @@ def login_act(request: Request, login: UUID, what: str) -> HttpResponse:
         "reset": (actions.reset_second_factor, _("手机验证清掉了，下次进门时重新设置。")),
     }
     act, done = acts[what]
-    try:
+    with press(request):
         act(row, by=viewer, now=now)
-    except Refused as refused:
-        messages.error(request, str(refused))
-    else:
         messages.success(request, done)
     return redirect("access:login", login=row.uuid)
 
@@ -213,12 +197,10 @@ def first_password(request: Request, login: UUID) -> HttpResponse:
     form = OnceForm(request.POST)
     if not form.is_valid():
         raise Http404
-    try:
+    with press(request):
         first = actions.give_first_password(row, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
-    except Refused as refused:
-        messages.error(request, str(refused))
-        return redirect("access:login", login=row.uuid)
-    return render(request, "access/first_password.html", {"login": row, "first": first})
+        return render(request, "access/first_password.html", {"login": row, "first": first})
+    return redirect("access:login", login=row.uuid)
 
 
 @page(verb="access.manage", get=False, post=True)
@@ -226,11 +208,8 @@ def end_role(request: Request, grant: UUID) -> HttpResponse:
     """Take a role away, at once."""
     viewer = request.viewer
     row = gate.get(RoleGrant.objects.select_related("place", "login"), viewer, "read", uuid=grant)
-    try:
+    with press(request):
         actions.end_role(row, by=viewer, now=timezone.now())
-    except Refused as refused:
-        messages.error(request, str(refused))
-    else:
         messages.success(request, _("角色收回了，马上生效。"))
     if gate.may(viewer, "change", row.login):
         return redirect("access:login", login=row.login.uuid)

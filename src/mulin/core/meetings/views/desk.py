@@ -32,9 +32,9 @@ from mulin.core.places import bookings
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Changed, Refusal, need
+from mulin.core.refusals import Changed, need
 from mulin.core.saving import saved
-from mulin.core.submit import status, submit
+from mulin.core.submit import rebase, status, submit
 
 
 @page(verb="meeting.call")
@@ -112,18 +112,10 @@ def call(request: Request, number: str) -> HttpResponse:
         data = form.cleaned_data
         coming = row.invitations.filter(answer__in=SAID_YES)
         before = coming.count()
-        try:
+        with submit(form) as tried:
             if not data.pop("posted", False):
                 _need_time_for_notice(data, state, now)
             actions.call(number=number, by=viewer_of(request), now=now, **data)
-        except Changed as changed:
-            theirs = row
-            form.data = form.data.copy()  # type: ignore[attr-defined]
-            form.data["based_on"] = meeting_version(row)  # type: ignore[index]
-            form.add_error(None, str(changed))
-        except Refusal as refusal:
-            form.add_error(None, str(refusal))
-        else:
             said = _("定好了。通知可以打印出来贴在墙上。")
             state = queries.state(row)
             if (
@@ -137,6 +129,9 @@ def call(request: Request, number: str) -> HttpResponse:
             if coming.count() < before:
                 messages.warning(request, _("换了时间，答应过要来的人要再问一遍，在“请谁到会”里。"))
             return redirect("meetings:keep", number)
+        if isinstance(tried.refusal, Changed):
+            theirs = row
+            rebase(form, meeting_version(row))
     context = {
         "form": form,
         "meeting": row,
