@@ -7,13 +7,23 @@ shown in a plain text box, beside the sentence that says what is wrong.
 from __future__ import annotations
 
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from django import forms
 
 from mulin.core import costs, typed
 from mulin.core.refusals import Refusal
+
+
+@contextmanager
+def validating(code: str = "invalid") -> Iterator[None]:
+    """Inside a field or a form's `clean`: the sentence of a refusal becomes its error."""
+    try:
+        yield
+    except Refusal as refusal:
+        raise forms.ValidationError(str(refusal), code=code) from refusal
 
 
 class _Shown(forms.Widget):
@@ -69,10 +79,8 @@ class _Typed(forms.Field):
             return super().to_python(value)
         if not value.strip():
             return None
-        try:
+        with validating():
             return type(self).read(value)
-        except Refusal as no:
-            raise forms.ValidationError(str(no), code="invalid") from no
 
     def prepare_value(self, value: Any) -> Any:
         """What the control shows: the value of a text that can be read, else the text as it was typed."""
@@ -135,10 +143,8 @@ class AmountField(forms.Field):
         """Fen; the sentence of the refusal becomes the field's error."""
         if value is None or not str(value).strip():
             return None
-        try:
+        with validating():
             return costs.amount(str(value))
-        except Refusal as no:
-            raise forms.ValidationError(str(no), code="invalid") from no
 
     def prepare_value(self, value: Any) -> Any:
         """What was typed stays as it was typed."""

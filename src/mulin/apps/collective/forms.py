@@ -16,14 +16,14 @@ from mulin.apps.collective import queries, wording
 from mulin.apps.collective.actions.members import account_number
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.apps.collective.rules import law, measures, rent
-from mulin.core.fields import AmountField, DayField, TokenField, WholeField
+from mulin.core.fields import AmountField, DayField, TokenField, WholeField, validating
 from mulin.core.groups.models import Kind as GroupKind
 from mulin.core.groups.queries import officers
 from mulin.core.meetings.rules.usual import SHIPPED
 from mulin.core.places.models import Place
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import parse
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import need
 
 CHOOSE = ("", _("请选择"))
 DUES_OFFERED, PERIODS_OFFERED = 24, 8
@@ -39,10 +39,8 @@ class Read(forms.CharField):
     def clean(self, value: Any) -> Any:
         """What it says."""
         text = super().clean(value)
-        try:
+        with validating():
             return self.read(text) if text else None
-        except Refusal as no:
-            raise forms.ValidationError(str(no), code="invalid") from no
 
 
 class Bytes(forms.FileField):

@@ -15,20 +15,17 @@ from mulin.apps.sharing.actions.reserving import MOST_WEEKS, Wish
 from mulin.apps.sharing.models import Copy, Item, Kind
 from mulin.apps.sharing.queries import scanning
 from mulin.apps.sharing.rules import classes, codes
-from mulin.core.fields import ClockField, DayField, TokenField, WholeField
+from mulin.core.fields import ClockField, DayField, TokenField, WholeField, validating
 from mulin.core.places.normal import tidy
 from mulin.core.records.attachments import BYTES
-from mulin.core.refusals import Refusal
 
 MOST_SCANS, CHOOSE = 300, _("请选一个")
 _SCANNED = {"autofocus": True, "autocomplete": "off", "autocapitalize": "off", "spellcheck": "false"}
 
 
 def _checked(read: Callable[[Any], Any], value: Any) -> Any:
-    try:
+    with validating():
         return read(value)
-    except Refusal as no:
-        raise forms.ValidationError(str(no)) from no
 
 
 class Words(forms.CharField):

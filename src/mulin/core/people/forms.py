@@ -8,14 +8,13 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import DayField, TokenField, YearField
+from mulin.core.fields import DayField, TokenField, YearField, validating
 from mulin.core.people import phone
 from mulin.core.people.actions.delegations import ENTRUSTABLE
 from mulin.core.people.actions.rights import FIELDS, LONGEST, Wrong
 from mulin.core.people.models import DataRequest, Purpose
 from mulin.core.places.models import Place
 from mulin.core.places.queries import communities
-from mulin.core.refusals import Refusal
 
 
 class PhoneField(forms.CharField):
@@ -27,10 +26,8 @@ class PhoneField(forms.CharField):
 
     def clean(self, value: Any) -> str:
         """As it is stored; what is none is sent back."""
-        try:
+        with validating("telephone"):
             return phone.clean(super().clean(value))
-        except Refusal as no:
-            raise forms.ValidationError(str(no), code="telephone") from no
 
 
 class PersonForm(forms.Form):

@@ -7,9 +7,9 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.fields import validating
 from mulin.core.places import geometry
 from mulin.core.places.models import LEVEL, Estate, Kind, Place
-from mulin.core.refusals import Refusal
 from mulin.core.typed import plain
 
 
@@ -25,10 +25,8 @@ class PointForm(forms.Form):
 
     def _degrees(self, name: str, limit: int) -> int | None:
         text = plain(self.cleaned_data[name])
-        try:
+        with validating():
             return geometry.e7(text, limit) if text else None
-        except Refusal as refusal:
-            raise forms.ValidationError(str(refusal)) from refusal
 
     def clean_lat(self) -> int | None:
         """Latitude in units of 1e-7 degree."""

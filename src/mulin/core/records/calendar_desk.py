@@ -15,13 +15,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.fields import WholeField
+from mulin.core.fields import WholeField, validating
 from mulin.core.pages import Request, page
 from mulin.core.records import calendar, holiday_file
 from mulin.core.records.calendar import Entered
 from mulin.core.records.days import local_day
 from mulin.core.records.models import CalendarDay
-from mulin.core.refusals import Refusal
 from mulin.core.submit import status, submit
 
 MOST_BYTES, MOST_LINES = 100_000, 120
@@ -89,10 +88,8 @@ class DaysForm(forms.Form):
                 raise forms.ValidationError(_("这个文件太大了，一年的日子只有几十行。"))
             content = _decoded(upload.read())
             if content.lstrip().startswith("{"):
-                try:
+                with validating():
                     data["year"], listed, _source = holiday_file.read(content)
-                except Refusal as refusal:
-                    raise forms.ValidationError(str(refusal)) from refusal
             else:
                 text += "\n" + content
         data["entered"] = listed + read_lines(text)

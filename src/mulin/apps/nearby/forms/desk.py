@@ -8,11 +8,10 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.points import read_points
-from mulin.core.fields import DayField, TokenField, WholeField
+from mulin.core.fields import DayField, TokenField, WholeField, validating
 from mulin.core.people.forms import PhoneField
 from mulin.core.places.models import Place, StepFree
 from mulin.core.places.opening_hours_parser import kept
-from mulin.core.refusals import Refusal
 
 
 class HoursField(forms.CharField):
@@ -25,10 +24,8 @@ class HoursField(forms.CharField):
 
     def clean(self, value: Any) -> str:
         """The short form that is kept."""
-        try:
+        with validating():
             hours = kept(super().clean(value))
-        except Refusal as no:
-            raise forms.ValidationError(str(no)) from no
         return hours.text if hours else ""
 
 

@@ -13,7 +13,7 @@ from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.apps.nearby.rules.points import read_points
 from mulin.apps.nearby.rules.rooms import LEAST_M2, MAY, MOST_M2, MOST_PEOPLE, ROOMS, WISHES, Centre
 from mulin.apps.nearby.rules.siting import AIMS, MOST_NEW, STEPS, WHO, Question
-from mulin.core.fields import WholeField
+from mulin.core.fields import WholeField, validating
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from mulin.core.records import numbering
@@ -122,10 +122,8 @@ class TakeForm(forms.Form):
 
     def clean_number(self) -> str:
         """As the register writes it."""
-        try:
+        with validating():
             return numbering.parse(self.cleaned_data["number"])
-        except numbering.BadNumber as bad:
-            raise forms.ValidationError(str(bad)) from bad
 
 
 class AgendaForm(OnceForm):

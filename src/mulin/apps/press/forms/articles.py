@@ -12,11 +12,10 @@ from mulin.apps.press.actions.writing import LONGEST, Wording
 from mulin.apps.press.models import Article, Kind, Photo
 from mulin.apps.press.rules.blocks import Block, Picture
 from mulin.apps.press.rules.notation import Known, read, write
-from mulin.core.fields import DayField, MomentField, TokenField
+from mulin.core.fields import DayField, MomentField, TokenField, validating
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal
 
 FREE = [(code, label) for code, label in Kind.choices if code != Kind.PRAISE]  # praise begins at a voice
 
@@ -58,10 +57,8 @@ class WordsForm(forms.Form):
     def clean_text(self) -> str:
         """Read its marks."""
         text: str = self.cleaned_data["text"]
-        try:
+        with validating():
             self.blocks = read(text, self.names)
-        except Refusal as refusal:
-            raise forms.ValidationError(str(refusal)) from refusal
         return text
 
     def said(self) -> Wording:

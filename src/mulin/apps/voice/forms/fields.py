@@ -12,11 +12,10 @@ from django.utils.translation import ngettext
 from mulin.apps.voice.actions.photos import MOST
 from mulin.apps.voice.actions.whereabouts import LONGEST
 from mulin.apps.voice.rules.words import fitting, tidy
-from mulin.core.fields import TokenField
+from mulin.core.fields import TokenField, validating
 from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.places.normal import tidy as one_line
-from mulin.core.refusals import Refusal
 
 UNIT_READS = _("办这件事的单位会看到这些，看不到您的名字。")  # what is typed below it is marked as told so
 TELL_HER = _("请先告诉本人：办事的单位会看到这些话，看不到名字。")
@@ -79,10 +78,8 @@ class WordsField(forms.CharField):
     def validate(self, value: Any) -> None:
         """Refuse what is too long, in the sentence of the rule."""
         super().validate(value)
-        try:
+        with validating("long"):
             self.fit(value)
-        except Refusal as no:
-            raise forms.ValidationError(str(no), code="long") from no
 
 
 def her_photos() -> PhotosField:
@@ -111,10 +108,8 @@ class WhereField(forms.CharField):
     def validate(self, value: Any) -> None:
         """Refuse what is too long, in the sentence of the rule."""
         super().validate(value)
-        try:
+        with validating("long"):
             fitting(value, LONGEST)
-        except Refusal as no:
-            raise forms.ValidationError(str(no), code="long") from no
 
 
 class UnitField(forms.ChoiceField):

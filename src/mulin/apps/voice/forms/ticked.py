@@ -11,8 +11,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.forms.fields import TokenForm, UnitField
 from mulin.apps.voice.forms.working import AskForm, WhyForm
 from mulin.apps.voice.models import Matter
+from mulin.core.fields import validating
 from mulin.core.groups.queries import units_for
-from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.records.numbering import parse
 
 
 class IntoForm(TokenForm):
@@ -23,10 +24,8 @@ class IntoForm(TokenForm):
 
     def clean_number(self) -> str:
         """The number of a matter that is there."""
-        try:
+        with validating("number"):
             number = parse(self.cleaned_data["number"])
-        except BadNumber as bad:
-            raise forms.ValidationError(str(bad), code="number") from bad
         if not Matter.objects.filter(thread__number=number).exists():
             raise forms.ValidationError(_("没有这个事项，请核对台账号。"), code="unknown")
         return number
