@@ -11,10 +11,9 @@ from mulin.apps.deliberation.rules import resolution as resolution_rules
 from mulin.apps.deliberation.rules import room as room_rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.records import checks
-from mulin.core.records.checks import Finding
+from mulin.core.records.checks import Finding, compared
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import told
-from mulin.core.refusals import Refusal
+from mulin.core.records.writing import Line, told
 
 
 def _rooms() -> Iterator[int | Finding]:
@@ -23,19 +22,23 @@ def _rooms() -> Iterator[int | Finding]:
     meetings = {row.thread_id: row for row in Meeting.objects.filter(thread__in=spoken).select_related("thread")}
     series = {row.meeting_id: str(row.series.uuid) for row in SeriesStep.objects.select_related("series")}
     rows = projection.stored()
+
+    def wrong(meeting: Meeting, lines: list[Line]) -> Iterator[str]:
+        _state, room = room_rules.fold(lines)
+        yield from (f"会场和台账不一致：{what}" for what in projection.differences(meeting, room, rows))
+        if series.get(meeting.pk, "") != room.series:
+            yield "三会和台账不一致"
+
     for thread, lines in told(Entry.objects.filter(thread__in=list(meetings))):
-        meeting = meetings[thread]
-        number = meeting.thread.number
-        try:
-            _state, room = room_rules.fold(lines)
-        except Refusal as refusal:
-            yield Finding(number, f"会场的台账里有不合规矩的一步：{refusal}")
-        else:
-            for what in projection.differences(meeting, room, rows):
-                yield Finding(number, f"会场和台账不一致：{what}")
-            if series.get(meeting.pk, "") != room.series:
-                yield Finding(number, "三会和台账不一致")
-        yield 1
+        yield from compared(meetings[thread].thread.number, wrong(meetings[thread], lines), part="会场的")
+
+
+def _wrong_in_resolution(row: Resolution | None, lines: list[Line]) -> Iterator[str]:
+    state = resolution_rules.fold(lines)
+    if row is None or state is None:
+        yield "台账里有这个决议，决议里却没有"
+    else:
+        yield from (f"决议和台账不一致：{what}" for what in holding.differences(row, state))
 
 
 def _resolutions() -> Iterator[int | Finding]:
@@ -44,18 +47,7 @@ def _resolutions() -> Iterator[int | Finding]:
     found = {row.thread_id: row for row in rows}
     numbers = dict(Thread.objects.filter(kind="resolution").values_list("pk", "number"))
     for thread, lines in told(Entry.objects.filter(thread__kind="resolution")):
-        number, row = numbers[thread], found.get(thread)
-        try:
-            state = resolution_rules.fold(lines)
-        except Refusal as refusal:
-            yield Finding(number, f"台账里有不合规矩的一步：{refusal}")
-        else:
-            if row is None or state is None:
-                yield Finding(number, "台账里有这个决议，决议里却没有")
-            else:
-                for what in holding.differences(row, state):
-                    yield Finding(number, f"决议和台账不一致：{what}")
-        yield 1
+        yield from compared(numbers[thread], _wrong_in_resolution(found.get(thread), lines))
 
 
 def register() -> None:

@@ -11,10 +11,18 @@ from mulin.apps.voice.actions.projection import differences
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
 from mulin.core.records import checks
-from mulin.core.records.checks import Finding
+from mulin.core.records.checks import Finding, compared
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import told
-from mulin.core.refusals import Refusal
+from mulin.core.records.writing import Line, told
+
+
+def _wrong(matter: Matter, lines: list[Line]) -> Iterator[str]:
+    state = rules.fold(lines)
+    if state is None:
+        yield "事项在台账里没有立项的条目"
+    else:
+        for what in (*differences(matter, state), *marking.differences(matter, state)):
+            yield f"事项和台账不一致：{what}"
 
 
 def _matters() -> Iterator[int | Finding]:
@@ -22,18 +30,7 @@ def _matters() -> Iterator[int | Finding]:
     every = Matter.objects.prefetch_related("holder", "rounds__unit", "commitments", marking.LINKS)
     matters = {matter.thread_id: matter for matter in every.iterator(2000)}
     for thread, lines in told(Entry.objects.filter(thread__matter__isnull=False)):
-        matter = matters[thread]
-        try:
-            state = rules.fold(lines)
-        except Refusal as refusal:
-            yield Finding(matter.thread.number, f"台账里有不合规矩的一步：{refusal}")
-        else:
-            if state is None:
-                yield Finding(matter.thread.number, "事项在台账里没有立项的条目")
-            else:
-                for what in (*differences(matter, state), *marking.differences(matter, state)):
-                    yield Finding(matter.thread.number, f"事项和台账不一致：{what}")
-        yield 1
+        yield from compared(matters[thread].thread.number, _wrong(matters[thread], lines))
 
 
 def _voices() -> Iterator[int | Finding]:

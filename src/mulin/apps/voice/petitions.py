@@ -16,10 +16,9 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications.policies import withhold
 from mulin.core.records import checks, owed
-from mulin.core.records.checks import Finding
+from mulin.core.records.checks import Finding, compared
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import told
-from mulin.core.refusals import Refusal
+from mulin.core.records.writing import Line, told
 
 
 class PetitionPolicy:
@@ -48,20 +47,18 @@ def _open(viewer: Viewer, _now: datetime) -> QuerySet[Petition]:
     return at_desk(viewer).filter(due_on__isnull=False, voice__state=Voice.State.REFERRED)
 
 
+def _wrong(row: Petition, lines: list[Line]) -> Iterator[str]:
+    state = rules.fold(lines)
+    if (row.stage, row.due_on) != (state.stage, state.due_on):
+        yield "信访事项和台账不一致"
+
+
 def _check() -> Iterator[int | Finding]:
     rows = {row.voice.thread_id: row for row in Petition.objects.select_related("voice__thread")}
     if len(rows) != Entry.objects.filter(verb=rules.RECEIVED).count():
         yield Finding("信访", "信访事项的件数和台账不一致")
     for thread, lines in told(Entry.objects.filter(thread__in=Petition.objects.values("voice__thread"))):
-        row = rows[thread]
-        try:
-            state = rules.fold(lines)
-        except Refusal as refusal:
-            yield Finding(str(row.voice), f"台账里有不合规矩的一步：{refusal}")
-        else:
-            if (row.stage, row.due_on) != (state.stage, state.due_on):
-                yield Finding(str(row.voice), "信访事项和台账不一致")
-        yield 1
+        yield from compared(str(rows[thread].voice), _wrong(rows[thread], lines))
 
 
 def register() -> None:

@@ -8,10 +8,17 @@ from mulin.core.meetings import rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.projection import differences
 from mulin.core.records import checks
-from mulin.core.records.checks import Finding
+from mulin.core.records.checks import Finding, compared
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import told
-from mulin.core.refusals import Refusal
+from mulin.core.records.writing import Line, told
+
+
+def _wrong(meeting: Meeting | None, lines: list[Line]) -> Iterator[str]:
+    state = rules.fold(lines)
+    if meeting is None or state is None:
+        yield "台账里有这个会，会议里却没有"
+    else:
+        yield from (f"会议和台账不一致：{what}" for what in differences(meeting, state))
 
 
 def _meetings() -> Iterator[int | Finding]:
@@ -31,18 +38,7 @@ def _meetings() -> Iterator[int | Finding]:
     meetings = {meeting.thread_id: meeting for meeting in rows}
     numbers = dict(Thread.objects.filter(kind="meeting").values_list("pk", "number"))
     for thread, lines in told(Entry.objects.filter(thread__kind="meeting")):
-        number, meeting = numbers[thread], meetings.get(thread)
-        try:
-            state = rules.fold(lines)
-        except Refusal as refusal:
-            yield Finding(number, f"台账里有不合规矩的一步：{refusal}")
-        else:
-            if meeting is None or state is None:
-                yield Finding(number, "台账里有这个会，会议里却没有")
-            else:
-                for what in differences(meeting, state):
-                    yield Finding(number, f"会议和台账不一致：{what}")
-        yield 1
+        yield from compared(numbers[thread], _wrong(meetings.get(thread), lines))
     silent = Thread.objects.filter(kind="meeting", meeting__isnull=True, entries__isnull=True)
     for number in silent.values_list("number", flat=True):
         yield Finding(number, "有台账号，却没有会议")

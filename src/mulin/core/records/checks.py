@@ -18,6 +18,7 @@ from mulin.core.records.days import day_text
 from mulin.core.records.models import Chain, Day, Entry, Sealed, SealKey, Thread
 from mulin.core.records.sealed import mac
 from mulin.core.records.writing import REGISTER, body
+from mulin.core.refusals import Refusal
 
 
 @dataclass(frozen=True)
@@ -61,6 +62,20 @@ def findings(progress: Callable[[str, int, int], None] | None = None) -> Iterato
                 done += step
                 if progress:
                     progress(check.name, done, size)
+
+
+def compared(where: str, differences: Iterator[str], *, part: str = "") -> Iterator[int | Finding]:
+    """The findings of one thread, and that it is done.
+
+    `differences` is a generator that folds the thread's entries and says how its rows differ. A step that the rules
+    refuse is a finding too; `part` begins its sentence where several checks fold the same thread.
+    """
+    try:
+        for what in differences:
+            yield Finding(where, what)
+    except Refusal as refusal:
+        yield Finding(where, f"{part}台账里有不合规矩的一步：{refusal}")
+    yield 1
 
 
 def _chain() -> Iterator[int | Finding]:
