@@ -96,16 +96,10 @@ def _one_listed(row: Any, old: Values, by: Viewer, now: datetime) -> None:
     restore_listed(row=row, values=old, by=by, now=now)
 
 
-def _voices(rows: Sequence[Voice], by: Viewer, now: datetime) -> dict[int, str]:
+def _voice(row: Voice, *, by: Viewer, now: datetime) -> None:
     """A voice keeps its number; what was built on it keeps the voice."""
-    stay: dict[int, str] = {}
-    for row in rows:
-        if row.state != Voice.State.MISTAKE:
-            try:
-                entered_by_mistake(number=row.thread.number, by=by, now=now)
-            except Refusal as refusal:
-                stay[row.pk] = str(refusal)
-    return stay
+    if row.state != Voice.State.MISTAKE:
+        entered_by_mistake(number=row.thread.number, by=by, now=now)
 
 
 def _of_books(remove: Callable[..., Sequence[Any]], why: str | Promise) -> Callable[..., dict[int, str]]:
@@ -125,15 +119,9 @@ def _asset(row: Asset, old: Values, by: Viewer, now: datetime) -> None:
     assets.list_assets(books=row.books, rows=[row], by=by, now=now)
 
 
-def _contracts(rows: Sequence[Contract], by: Viewer, now: datetime) -> dict[int, str]:
+def _contract(row: Contract, *, by: Viewer, now: datetime) -> None:
     """A contract keeps its number, marked as dropped."""
-    stay: dict[int, str] = {}
-    for row in rows:
-        try:
-            contracts.drop(contract=row, why="导入有误，撤销了", by=by, now=now)
-        except Refusal as refusal:
-            stay[row.pk] = str(refusal)
-    return stay
+    contracts.drop(contract=row, why="导入有误，撤销了", by=by, now=now)
 
 
 def _copies(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
@@ -176,9 +164,9 @@ WAYS = {
     "care.Assessment": Way(_listed, _one_listed),
     "sharing.Copy": Way(_copies, _never),
     "sharing.Item": Way(_items, _never),
-    "voice.Voice": Way(_voices, _never),
+    "voice.Voice": Way(_each(_voice), _never),
     "collective.Asset": Way(_of_books(assets.remove, _("已经有合同")), _asset),
-    "collective.Contract": Way(_contracts, _never),
+    "collective.Contract": Way(_each(_contract), _never),
     "collective.Stake": Way(_of_books(members.remove, _("已经公示过或者分过钱")), _never),
 }
 USED: dict[str, str | Promise] = {
