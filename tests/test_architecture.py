@@ -87,7 +87,6 @@ NO_POLICY = {
     "deliberation.Remark": "where a voice was said; the voice has a policy",
     "deliberation.ResolvedMatter": "reached only from its resolution, which has a policy",
     "deliberation.SeriesStep": "reached only from its series, which has a policy",
-    "election.RuleVersion": "public rules with their sources, shown to everybody",
     "election.Box": "reached only from its election, which has a policy",
     "election.Pledge": "public, and reached only from its candidate, who has a policy",
     "election.Table": "reached only from its election or from a seat, which have policies",

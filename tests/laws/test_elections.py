@@ -8,10 +8,10 @@ from datetime import timedelta
 import pytest
 from django.test import Client
 
-from mulin.apps.election.actions import opening
 from mulin.apps.election.rules import ballots, preparing, voting
 from mulin.apps.election.rules.state import Notice, Objection, Papers, State, Vote
 from mulin.apps.election.rules.usual import SHIPPED
+from mulin.core.meetings.actions.procedures import set_procedure
 from mulin.core.refusals import Refusal
 from mulin.engines import tally
 from tests.core.nouns import NOW, TODAY
@@ -153,7 +153,7 @@ def test_the_case_on_each_side(code, rule):
 
 @pytest.mark.parametrize("code", RULES)
 def test_the_page_shows_each_figure_with_its_source(db, code):
-    page = Client().get(f"/elections/rules/{code}/").content.decode()
+    page = Client().get(f"/procedures/{code}/").content.decode()
     for rule in RULES[code]:
         rule.check_shown(page)
     assert ("没有对过原文" in page) == (code == "party")
@@ -162,5 +162,5 @@ def test_the_page_shows_each_figure_with_its_source(db, code):
 def test_a_place_can_only_be_stricter(db):
     how = {"code": "residents", "starts_on": TODAY, "source": "省选举办法", "by": build().clerk, "now": NOW}
     with pytest.raises(Refusal, match="只能定得更严"):
-        opening.set_rules(figures={"list_days": 19}, **how)
-    assert opening.set_rules(figures={"proxies": 2}, **how).sources["proxies"] == "省选举办法"
+        set_procedure(figures={"list_days": 19}, **how)
+    assert set_procedure(figures={"proxies": 2}, **how).sources["proxies"] == "省选举办法"

@@ -70,7 +70,7 @@ def as_voter(client: Client) -> None:
 
 office = partial(page, sign_in=as_office, desk=True)
 page("election:elections")
-page("election:rules", partial(dict, code="residents"))
+page("meetings:procedure", partial(dict, code="residents"))
 page("election:election", of(COUNTING))
 page("election:wall", of(COUNTING), sign_in=as_office)
 page("election:mine", of(PREPARING), sign_in=as_voter)
@@ -82,7 +82,7 @@ for _role in ("first", "scrutineer"):
     )
 office("election:desk")
 office("election:new")
-office("election:change_rules", partial(dict, code="residents"))
+office("meetings:change_procedure", partial(dict, code="residents"))
 for _name in ("keep", "register", "candidates", "day"):
     office(f"election:{_name}", of(PREPARING))
 office("election:many", of(PREPARING), query="?place=BG/GH/")
@@ -92,6 +92,8 @@ office("election:day", of(COUNTING), query="?counting")
 office("election:tables", of(COUNTING))
 for _name in ("notice", "paper", "ballots"):
     not_a_page(f"election:{_name}", "a PDF")
+for _name in ("rules", "change_rules"):
+    not_a_page(f"election:{_name}", "a former address")
 not_a_page("election:sums", "JSON for recounting")
 not_a_page("election:who", "JSON for a typist's outbox")
 not_a_page("election:worker", "the service worker")

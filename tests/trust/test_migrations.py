@@ -16,6 +16,7 @@ SOURCE = Path(__file__).resolve().parent.parent.parent / "src" / "mulin"
 # what was looked at by people: "app/0002_name.py: Operation field" and why it may run on a database in use
 REVIEWED: dict[str, str] = {
     "voice/0014_people_or_households.py: RenameField people": "the figure counts households too; every row is kept",
+    "election/0003_rules_among_procedures.py: DeleteModel RuleVersion": "its rows are copied first, and back again",
     "timebank/0006_proof_moves_out.py: DeleteModel Proof": "in Django's state only; `people` takes the table",
     **{
         f"voice/0023_surveys_move_out.py: DeleteModel {name}": "in Django's state only; `surveys` takes the table"

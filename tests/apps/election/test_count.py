@@ -19,6 +19,7 @@ from mulin.core import news
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint, found_group
 from mulin.core.groups.queries import officers
+from mulin.core.meetings.actions.procedures import set_procedure
 from mulin.core.people.actions import add_person
 from mulin.core.records import checks, owed
 from mulin.core.records.models import Entry
@@ -38,7 +39,7 @@ def said(poll):
 
 def local(world, code="representatives", **figures):
     when = {"starts_on": timezone.localdate(), "now": timezone.now()}
-    opening.set_rules(code=code, figures=figures, source="省选举办法", by=world.clerk, **when)
+    set_procedure(code=code, figures=figures, source="省选举办法", by=world.clerk, **when)
 
 
 def test_an_evening_from_ballots_to_offices_and_matters(hall, world):

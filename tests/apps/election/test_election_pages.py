@@ -65,13 +65,6 @@ def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it
     assert [one.post(page, marked(1, "o------")).status_code for one in (keeper, typist)] == [404, 302]
 
 
-def test_the_rules_are_found_and_changed_where_the_procedures_are(world):
-    change = reverse("election:change_rules", args=["villagers"])
-    pages = [one.get("/procedures/").text for one in (Client(), signed_in("office-1", "office", world.street))]
-    assert all(reverse("election:rules", args=["villagers"]) in page for page in pages)
-    assert [change in page for page in pages] == [False, True]
-
-
 @pytest.mark.once
 def test_the_result_of_two_votes_and_the_voting_notice_take_one_page_each(hall):
     frame = Frame(

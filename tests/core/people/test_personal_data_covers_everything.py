@@ -49,7 +49,6 @@ NOBODY = {
     "collective.Payout": "sums; the portions are covered",
     "collective.Statement": "what was public on a day; of members only the uuids of their stakes",
     "collective.LocalRule": "public rules",
-    "election.RuleVersion": "public rules",
     "election.Election": "a body, a day and a room",
     "election.Box": "names of stations and the places they serve",
     "election.Table": "a number; who sits there is covered",

@@ -14,11 +14,11 @@ class ElectionConfig(AppConfig):
 
     def ready(self) -> None:
         """Register with core."""
-        from mulin.apps.election import checks, entry_text, listed, news, owed, personal_data, policies, retention  # noqa: PLC0415
+        from mulin.apps.election import checks, entry_text, news, owed, personal_data, policies, procedures, retention  # noqa: PLC0415
         from mulin.apps.election.actions import opening, results  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
 
-        for part in (checks, personal_data, retention, owed, policies, entry_text, news, listed):
+        for part in (checks, personal_data, retention, owed, policies, entry_text, news, procedures):
             part.register()
         events.subscribe(events.MeetingCalled, opening.on_meeting_called)
         events.subscribe(events.PledgeTaken, results.on_pledge_taken)

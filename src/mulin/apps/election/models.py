@@ -9,19 +9,6 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 
-class RuleVersion(models.Model):
-    """A version of the shipped rules that this sub-district has set from a day on, as canonical JSON."""
-
-    code = models.CharField(max_length=30)
-    starts_on = models.DateField()
-    facts = models.TextField()
-    set_by = models.CharField(max_length=60)
-    set_at = models.DateTimeField()
-
-    class Meta:
-        constraints = [models.UniqueConstraint(fields=["code", "starts_on"], name="election_rule_version")]
-
-
 class Election(models.Model):
     """One election of a group's offices. The columns from `starts_at` on are projected from its entries."""
 

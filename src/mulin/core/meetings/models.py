@@ -176,7 +176,10 @@ class Objection(models.Model):
 
 
 class ProcedureVersion(models.Model):
-    """One dated version of a procedure: facts and the source of each figure as canonical JSON."""
+    """One dated version of a procedure: facts and the source of each figure as canonical JSON.
+
+    A row without a `kind` holds the rules of an app; see `kinds.py`.
+    """
 
     code = models.CharField(max_length=30)
     starts_on = models.DateField()

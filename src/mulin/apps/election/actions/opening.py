@@ -1,23 +1,18 @@
-"""Beginning an election, its day, its notices, and the rules of this sub-district."""
+"""Beginning an election, its day and its notices."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import replace
 from datetime import date, datetime
 from typing import Any
 
-from django.http import Http404
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin import canon
 from mulin.apps.election.actions.holding import Held, columns, holding
-from mulin.apps.election.models import Election, RuleVersion
+from mulin.apps.election.models import Election
 from mulin.apps.election.policies import VERB
-from mulin.apps.election.queries.file import rules_on
-from mulin.apps.election.rules import preparing, wording
-from mulin.apps.election.rules.usual import SHIPPED, Rules
+from mulin.apps.election.rules import preparing
+from mulin.apps.election.rules.usual import Rules
 from mulin.core.events import MeetingCalled
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, Kind
@@ -27,10 +22,10 @@ from mulin.core.meetings import rules as meeting_rules
 from mulin.core.meetings.actions.calling import line
 from mulin.core.meetings.models import Capacity, Meeting
 from mulin.core.meetings.queries import OVER
-from mulin.core.meetings.rules.laws import citation
+from mulin.core.meetings.queries.procedures import rules_on
 from mulin.core.places.permission import need_at
 from mulin.core.places.queries import community_of
-from mulin.core.records import calendar, idempotency
+from mulin.core.records import idempotency
 from mulin.core.records.attachments import BadFile, keep
 from mulin.core.records.days import local_day
 from mulin.core.records.locking import locked
@@ -86,7 +81,8 @@ def open_election(
 ) -> Election:
     """Begin the election of a group's head, deputies and members. Representatives get their meeting with it."""
     need_at(by, VERB, group.place_path)
-    place, rules = community_of(group.place_path), rules_on(code, local_day(starts_at))
+    place = community_of(group.place_path)
+    rules: Rules = rules_on(code, local_day(starts_at), place.path if place else "")
     if place is None or rules.body != group.kind or rules.held_in not in {"", place.kind} or group.ended_on:
         raise Refusal(_("%(group)s不能按“%(rules)s”来选。") % {"group": group.title, "rules": rules.name})
     fact = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
@@ -188,24 +184,3 @@ def hang(
     with holding(number, by, now, key) as held:
         if not held.again:
             put_up(held, kind, on, where, photo)
-
-
-def set_rules(
-    *, code: str, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
-) -> Rules:
-    """Other figures from a day on, never laxer than the national law. Writes no entry: elections keep their own."""
-    if not by.can_somewhere(calendar.VERB):
-        raise Http404
-    said = line(source, 200, _("请写明按什么定的：哪条规定，或者谁决定的。"))
-    need(starts_on >= local_day(now), _("只能从今天或以后的日子算起。"))
-    before, shipped = rules_on(code, starts_on), SHIPPED[code]
-    changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
-    need(changed, _("没有改动。"))
-    for name, value in changed.items():
-        lawful = getattr(shipped, name)
-        if citation(shipped.sources.get(name, "")) and (value > lawful if name == "proxies" else value < lawful):
-            raise Refusal(_("本地只能定得更严。") + wording.cited(shipped, name))
-    made = replace(before, starts_on=starts_on, sources={**before.sources, **dict.fromkeys(changed, said)}, **changed)
-    facts = {"facts": canon.dumps(made.facts()), "set_by": by.ref, "set_at": now}
-    RuleVersion.objects.update_or_create(code=code, starts_on=starts_on, defaults=facts)
-    return made

@@ -1,11 +1,10 @@
-"""All elections of the desk, a new one, one election with its next step, and the rules."""
+"""All elections of the desk, a new one, and one election with its next step."""
 
 from __future__ import annotations
 
-from django.contrib import messages
 from django.core.paginator import Paginator
 from django.db.models import Min, Q
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
@@ -16,8 +15,7 @@ from mulin.apps.election.forms import opening as forms
 from mulin.apps.election.forms.step import ReasonForm
 from mulin.apps.election.policies import VERB, run_by
 from mulin.apps.election.queries import count, plan
-from mulin.apps.election.queries.file import elections, read, versions
-from mulin.apps.election.rules.usual import SHIPPED
+from mulin.apps.election.queries.file import elections, read
 from mulin.core.groups.models import Group, Kind
 from mulin.core.meetings.views.asked import ROWS
 from mulin.core.pages import Request, page
@@ -88,18 +86,7 @@ def keep(request: Request, number: str) -> HttpResponse:
     return acts.page("keep", "".join(first), others, **context)
 
 
-@page(verb=calendar.VERB, post=True)
-def change_rules(request: Request, code: str) -> HttpResponse:
-    """A province's own figures, from a day on."""
-    if code not in SHIPPED:
-        raise Http404
-    rules = versions(code)[-1]
-    form = forms.RulesForm(request.POST or None, rules=rules)
-    if form.is_valid():
-        with submit(form):
-            data = dict(form.cleaned_data)
-            figures = {name: data.pop(name) for name in form.figures}
-            opening.set_rules(code=code, figures=figures, by=request.viewer, now=timezone.now(), **data)
-            messages.success(request, _("记下了。已经开始办的选举还按原来的规则。"))
-            return redirect("election:rules", code)
-    return render(request, "election/change_rules.html", {"form": form, "rules": rules}, status=status(request))
+@page(verb=calendar.VERB)
+def change_rules(_request: Request, code: str) -> HttpResponse:
+    """The former address of the form for the rules."""
+    return redirect("meetings:change_procedure", code, permanent=True)

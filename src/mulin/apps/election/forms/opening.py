@@ -1,4 +1,4 @@
-"""The election itself: what is elected when, its notices, its end, and the rules."""
+"""The election itself: what is elected when, its notices and its end."""
 
 from __future__ import annotations
 
@@ -12,8 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.forms.step import StepForm
 from mulin.apps.election.queries import count, plan
 from mulin.apps.election.queries.file import UNKNOWN
-from mulin.apps.election.rules import wording
-from mulin.apps.election.rules.usual import SHIPPED, TITLES, Rules
+from mulin.apps.election.rules.usual import TITLES
 from mulin.core.fields import DayField, MomentField, WholeField
 from mulin.core.groups.models import Group
 from mulin.core.meetings.forms import OnceForm
@@ -113,34 +112,3 @@ class HandOverForm(StepForm):
     """The work was handed over."""
 
     on = DayField(label=_("哪天移交完的"), initial=timezone.localdate)
-
-
-class RulesForm(forms.Form):
-    """The figures that a province or a district may set, from a day on."""
-
-    FIGURES = {
-        "list_days": (0, 90),
-        "objection_days": (0, 30),
-        "proxies": (0, 3),
-        "proxy_days": (0, 30),
-        "mobile_keepers": (2, 9),
-    }
-
-    def __init__(self, *args: Any, rules: Rules, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        shipped = SHIPPED[rules.code]
-        for name, (least, most) in self.FIGURES.items():
-            if getattr(shipped, "proxies" if name == "proxy_days" else name):
-                self.fields[name] = WholeField(label=wording.LABELS[name], min_value=least, max_value=most)
-        for name, choices in wording.CHOICES.items():
-            self.fields[name] = forms.ChoiceField(
-                label=wording.LABELS[name], choices=list(choices.items()), widget=forms.RadioSelect
-            )
-        self.figures = list(self.fields)
-        self.initial = {name: getattr(rules, name) for name in self.figures}
-        self.fields["starts_on"] = DayField(label=_("从哪天起"), initial=max(rules.starts_on, timezone.localdate()))
-        self.fields["source"] = forms.CharField(
-            label=_("按什么定的"),
-            max_length=200,
-            help_text=_("哪条规定，或者谁在什么会上决定的；写在改动的每个数字旁边"),
-        )

@@ -3,21 +3,18 @@
 from __future__ import annotations
 
 import hashlib
-import json
 from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from datetime import date
 from functools import cached_property
 from typing import Any
 
 from django.db.models import QuerySet
 
 from mulin import canon
-from mulin.apps.election.models import Box, Candidate, Custody, Election, Pledge, RuleVersion, Table
+from mulin.apps.election.models import Box, Candidate, Custody, Election, Pledge, Table
 from mulin.apps.election.rules.fold import fold
 from mulin.apps.election.rules.state import State
-from mulin.apps.election.rules.usual import SHIPPED, Rules, from_facts
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings import queries as meetings
@@ -107,18 +104,6 @@ def of(row: Election) -> File:
 def read(number: str, viewer: Viewer, purpose: str = "read") -> File:
     """The file of that number; 404 where there is none for her."""
     return of(gate.get(Election.objects.select_related(*JOINS), viewer, purpose, thread__number=number))
-
-
-def versions(code: str) -> list[Rules]:
-    """Every version of one kind of rules, the shipped one first."""
-    rows = RuleVersion.objects.filter(code=code).order_by("starts_on")
-    return [SHIPPED[code], *(from_facts(json.loads(row.facts)) for row in rows)]
-
-
-def rules_on(code: str, day: date) -> Rules:
-    """The version that holds on a day."""
-    first, *later = versions(code)
-    return next((one for one in reversed(later) if one.starts_on <= day), first)
 
 
 def _digest(*parts: Any) -> str:

@@ -10,7 +10,7 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.meetings.rules.laws import cite
-from mulin.core.meetings.rules.procedure import UNVERIFIED
+from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
 from mulin.engines import tally
 from mulin.engines.tally import Share
 
@@ -96,6 +96,10 @@ class Rules:
             women=int(self.woman == "reserved"),
         )
 
+    def source(self, name: str) -> str:
+        """The ground of one figure; `LOCAL` for a custom."""
+        return self.sources.get(name, LOCAL)
+
     def facts(self) -> dict[str, Any]:
         """As an entry holds them, sources included, so that an election needs no table."""
         made = {one.name: getattr(self, one.name) for one in fields(self)}
@@ -103,10 +107,11 @@ class Rules:
         return made | shares | {"starts_on": self.starts_on.isoformat(), "sources": dict(self.sources)}
 
 
-def from_facts(facts: Mapping[str, Any]) -> Rules:
-    """The rules that were written as facts."""
+def from_facts(facts: Mapping[str, Any], sources: Mapping[str, str] | None = None) -> Rules:
+    """The rules that were written as facts. The table holds their sources apart."""
     made: dict[str, Any] = {name: Share(*one) if isinstance(one, list) else one for name, one in facts.items()}
     made["starts_on"] = date.fromisoformat(facts["starts_on"])
+    made.setdefault("sources", sources or {})
     return Rules(**made)
 
 

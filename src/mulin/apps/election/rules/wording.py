@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
-from datetime import date
 
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 
-from mulin.apps.election.rules.usual import Rules
+from mulin.apps.election.rules.usual import SHIPPED, Rules
 from mulin.core.meetings.rules.laws import citation
 from mulin.core.meetings.rules.procedure import UNVERIFIED
+from mulin.core.meetings.rules.wording import Figure
 from mulin.engines.tally import Share
 
 POSTS = ("head", "deputy", "member")  # the highest first
@@ -70,24 +69,6 @@ _WHO = {
 }
 
 
-@dataclass(frozen=True)
-class Figure:
-    """One rule, as the table of a procedure shows it."""
-
-    name: str
-    title: str
-    words: str
-    source: str
-    checked: bool
-    binds: bool
-    since: date | None
-
-    @property
-    def ground(self) -> str:
-        """Where it comes from, in a few words."""
-        return (self.source or _("本地定的")) if self.checked else _("没有对过原文")
-
-
 def office(rules: Rules, post: str) -> str:
     """What a post is called."""
     return _(OFFICES[rules.body][post])
@@ -138,7 +119,10 @@ def figures(rules: Rules) -> Iterator[Figure]:
             source = rules.sources.get(name, "")
             cited, checked = citation(source), source != UNVERIFIED
             said = str(cited) if cited else source if checked else ""
-            yield Figure(name, str(title), words[name], said, checked, bool(cited), cited.law.since if cited else None)
+            law = citation(SHIPPED[rules.code].source(name))
+            if law and not cited:  # a stricter local figure
+                said = f"{said} · {law}"
+            yield Figure(name, str(title), words[name], said, checked, bool(law), cited.law.since if cited else None)
 
 
 def figure(rules: Rules, name: str) -> Figure:

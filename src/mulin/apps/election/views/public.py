@@ -6,7 +6,8 @@ from dataclasses import asdict
 
 from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse, JsonResponse
-from django.shortcuts import render
+from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -15,16 +16,15 @@ from mulin.apps.election.desk.acts import Act, Acts, when
 from mulin.apps.election.forms.people import OwnObjectionForm
 from mulin.apps.election.policies import VERB
 from mulin.apps.election.queries import count, plan, register
-from mulin.apps.election.queries.file import elections, read, versions
+from mulin.apps.election.queries.file import elections, read
 from mulin.apps.election.rules import reasons, wording
-from mulin.apps.election.rules.usual import SHIPPED, TITLES
+from mulin.apps.election.rules.usual import TITLES
 from mulin.apps.election.views.counting import sits_at
 from mulin.core import gate
 from mulin.core.meetings.views.asked import ROWS
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
 from mulin.core.places.normal import tidy
-from mulin.core.records import calendar
 from mulin.core.records.models import Attachment
 
 NAMES_A_PAGE = 100
@@ -159,16 +159,5 @@ def mine(request: Request, number: str) -> HttpResponse:
 
 @page(everybody=True)
 def rules(request: Request, code: str) -> HttpResponse:
-    """One kind of election: every figure with its source, and the versions that there are."""
-    if code not in SHIPPED:
-        raise Http404
-    found, today = versions(code), timezone.localdate()
-    current = next((one for one in reversed(found) if one.starts_on <= today), found[0])
-    shown = next((one for one in reversed(found) if str(one.starts_on) == request.GET.get("version")), current)
-    context = {
-        "rules": shown,
-        "figures": list(wording.figures(shown)),
-        "versions": found,
-        "may_change": request.viewer.can_somewhere(calendar.VERB),
-    }
-    return render(request, "election/rules.html", context)
+    """The former address of one kind of rules."""
+    return redirect(reverse("meetings:procedure", args=[code], query=request.GET), permanent=True)

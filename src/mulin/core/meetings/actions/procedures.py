@@ -1,6 +1,6 @@
 """New versions of procedures. Writes no register entry: a version says itself who set it when.
 
-A meeting keeps the facts it was called with; they stand in its entry.
+A meeting or an election keeps the facts it began with; they stand in its entry.
 """
 
 from __future__ import annotations
@@ -18,12 +18,13 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.core import gate, typed
 from mulin.core.gate import Viewer
+from mulin.core.meetings import kinds
 from mulin.core.meetings.actions.convening import may_convene
 from mulin.core.meetings.models import LocalFigures, Meeting, ProcedureVersion
-from mulin.core.meetings.queries.procedures import columns, newest_local, procedure_on, read, with_local
-from mulin.core.meetings.rules import Procedure, wording
+from mulin.core.meetings.queries.procedures import columns, history, newest_local, procedure_on, rules_on, with_local
+from mulin.core.meetings.rules import Procedure
 from mulin.core.meetings.rules.laws import citation
-from mulin.core.meetings.rules.limits import laxer_than_street, too_lax
+from mulin.core.meetings.rules.limits import too_lax
 from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
 from mulin.core.meetings.rules.usual import SHIPPED
 from mulin.core.places.models import Place
@@ -45,17 +46,18 @@ def _checked(source: str, starts_on: date, now: datetime) -> str:
     return source
 
 
-def _need_lawful(above: Procedure, changed: Mapping[str, Any]) -> None:
-    for rule in wording.figures(above):
-        if rule.name in changed and laxer_than_street(above, rule.name, changed[rule.name]):
+def _need_lawful(above: Any, changed: Mapping[str, Any]) -> None:
+    kind = kinds.of(above.code)
+    for rule in kind.figures(above, ()):
+        if rule.name in changed and kind.laxer(above, rule.name, changed[rule.name]):
             said = _("%(title)s：%(source)s规定“%(words)s”，本地只能定得更严。")
             raise Refusal(said % {"title": rule.title, "source": rule.source, "words": rule.words})
 
 
 def set_procedure(
     *, code: str, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
-) -> Procedure:
-    """Let a procedure have other figures from a day on; each one that changed gets the new source.
+) -> Any:
+    """Let a procedure, or rules of an app, have other figures from a day on; each that changed gets the new source.
 
     It builds on the newest version, and replaces those from that day on as long as no meeting follows them.
     """
@@ -65,44 +67,53 @@ def set_procedure(
     with transaction.atomic():
         versions = ProcedureVersion.objects.filter(code=code)
         last = versions.select_for_update().order_by("-starts_on").first()
-        if last is None:
+        known = history(code)
+        if not known:
             raise Http404
+        before = known[0]
         replaced = versions.filter(starts_on__gte=starts_on)
-        if Meeting.objects.filter(procedure__in=[read(row).version for row in replaced]).exists():
-            raise Refusal(_("已经有一个从 %(day)s 起的版本，新的要从更晚的日子起。") % {"day": last.starts_on})
-        before = read(last)
+        if Meeting.objects.filter(procedure__in=[f"{code}@{row.starts_on}" for row in replaced]).exists():
+            raise Refusal(_("已经有一个从 %(day)s 起的版本，新的要从更晚的日子起。") % {"day": before.starts_on})
         changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
-        if not changed and starts_on >= last.starts_on:
+        if not changed and starts_on >= before.starts_on:
             raise Refusal(_("没有改动。"))
-        _need_lawful(SHIPPED.get(code, before), changed)
+        _need_lawful(kinds.of(code).shipped.get(code, before), changed)
         sources = {**before.sources, **dict.fromkeys(changed, source)}
         made = replace(before, starts_on=starts_on, sources=sources, **changed)
         replaced.delete()
         versions.exclude(ends_on__lt=starts_on).update(ends_on=starts_on - timedelta(days=1))
-        ProcedureVersion.objects.create(order=last.order, set_by=by.ref, set_at=now, **columns(made))
+        row = {"order": last.order if last else 0, "set_by": by.ref, "set_at": now, **columns(made)}
+        versions.update_or_create(starts_on=starts_on, defaults=row)  # an app's first version has no row to lock
     return made
+
+
+def _need_held_there(street: Procedure, place: Place, figures: Mapping[str, Any]) -> None:
+    may_convene(street, None, place)
+    in_person = too_lax(SHIPPED.get(street.code, street), "quorum", None) and not street.by_area
+    if in_person and figures.get("proxies", 0) > street.proxies:
+        raise Refusal(_("这种会的法定人数按到场的人算，社区不能自己定请人代。"))
 
 
 def set_local_figures(
     *, code: str, place: Place, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
-) -> Procedure:
+) -> Any:
     """Let one community have other figures from a day on. A figure set back to the sub-district's follows it again.
 
     `figures` are compared with `newest_local`. Her rows from that day on are replaced; meetings keep their own facts.
     """
-    need_at(by, "meeting.call", place.path)
+    kind = kinds.of(code)
+    need_at(by, kind.verb, place.path)
     source = _checked(source, starts_on, now)
     with transaction.atomic():
         gate.get(communities().select_for_update(), by, "read", pk=place.pk)
-        street, before = procedure_on(code, starts_on), newest_local(code, place.path, local_day(now))
-        may_convene(street, None, place)
+        street = procedure_on(code, starts_on) if kind is kinds.MEETINGS else rules_on(code, starts_on)
+        before = newest_local(code, place.path, local_day(now))
         changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
+        if kind is kinds.MEETINGS:
+            _need_held_there(street, place, changed)
         if not changed and starts_on >= before.starts_on:
             raise Refusal(_("没有改动。"))
         _need_lawful(street, changed)
-        in_person = too_lax(SHIPPED.get(code, street), "quorum", None) and not street.by_area
-        if in_person and changed.get("proxies", 0) > street.proxies:
-            raise Refusal(_("这种会的法定人数按到场的人算，社区不能自己定请人代。"))
         rows = LocalFigures.objects.filter(place=place, code=code)
         last = rows.order_by("starts_on").last()
         earlier = json.loads(last.sources) if last else {}

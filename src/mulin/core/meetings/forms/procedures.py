@@ -8,7 +8,8 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.fields import DayField, WholeField
-from mulin.core.meetings.rules import Procedure, Share
+from mulin.core.meetings import kinds
+from mulin.core.meetings.rules import Share
 
 SHARES = {
     "1/2+": (_("超过一半"), Share(1, 2, strictly=True)),
@@ -47,7 +48,7 @@ class _Count(WholeField):
 
 
 class ProcedureForm(forms.Form):
-    """The figures of a procedure from a day on; what it does not have at all is not asked."""
+    """The figures of a procedure from a day on; what it does not have at all is not asked. An app brings its own."""
 
     notice_days = _Count(label=_("通知提前几天贴出"))
     material_days = _Count(label=_("材料提前几天送到"))
@@ -74,9 +75,11 @@ class ProcedureForm(forms.Form):
         help_text=_("哪条规定，或者谁在什么会上决定的；写在改动的每个数字旁边"),
     )
 
-    def __init__(self, *args: Any, procedure: Procedure, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, procedure: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        for name in self.fields.keys() & Procedure.__dataclass_fields__.keys() - {"starts_on"}:
+        if own := kinds.of(procedure.code).fields:
+            self.fields = own(procedure) | {name: self.fields[name] for name in ("starts_on", "source")}
+        for name in self.fields.keys() - {"starts_on", "source"}:
             self.fields[name].initial = getattr(procedure, name)
             if isinstance(self.fields[name], forms.ChoiceField) and not getattr(procedure, name):
                 del self.fields[name]

@@ -1,4 +1,4 @@
-"""Procedures as the table holds them, by day."""
+"""Procedures as the table holds them, by day. Where a type is `Any`, the rules may be of any of the `kinds`."""
 
 from __future__ import annotations
 
@@ -11,38 +11,36 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin import canon
+from mulin.core.meetings import kinds
 from mulin.core.meetings.models import LocalFigures, ProcedureVersion
-from mulin.core.meetings.rules import Procedure, from_facts
-from mulin.core.meetings.rules.limits import laxer_than_street
+from mulin.core.meetings.rules import Procedure
 from mulin.core.refusals import Refusal
 
 
-def columns(procedure: Procedure) -> dict[str, Any]:
-    """A procedure as its row holds it."""
+def columns(rules: Any) -> dict[str, Any]:
+    """Rules as their row holds them."""
     return {
-        "code": procedure.code,
-        "starts_on": procedure.starts_on,
-        "title": procedure.title,
-        "title_en": procedure.title_en,
-        "kind": procedure.kind,
-        "facts": canon.dumps(procedure.facts()),
-        "sources": canon.dumps(dict(procedure.sources)),
+        "code": rules.code,
+        "starts_on": rules.starts_on,
+        **{name: getattr(rules, name, "") for name in ("title", "title_en", "kind")},
+        "facts": canon.dumps({name: fact for name, fact in rules.facts().items() if name != "sources"}),
+        "sources": canon.dumps(dict(rules.sources)),
     }
 
 
-def read(row: ProcedureVersion) -> Procedure:
-    """The procedure a row holds."""
-    return from_facts(json.loads(row.facts), json.loads(row.sources))
+def read(row: ProcedureVersion) -> Any:
+    """The rules a row holds."""
+    return kinds.of(row.code).read(json.loads(row.facts), json.loads(row.sources))
 
 
-def with_local(street: Procedure, row: LocalFigures | None) -> Procedure:
-    """A procedure as it holds in a community. Its figure lapses when the law or the sub-district becomes stricter."""
+def with_local(street: Any, row: LocalFigures | None) -> Any:
+    """Rules as they hold in a community. Its figure lapses when the law or the sub-district becomes stricter."""
     if row is None:
         return street
-    figures, sources = json.loads(row.figures), json.loads(row.sources)
-    wanted = from_facts(street.facts() | figures)
+    kind, figures, sources = kinds.of(street.code), json.loads(row.figures), json.loads(row.sources)
+    wanted = kind.read(street.facts() | figures, {})
     own = {name: getattr(wanted, name) for name in figures}
-    own = {name: value for name, value in own.items() if not laxer_than_street(street, name, value)}
+    own = {name: value for name, value in own.items() if not kind.laxer(street, name, value)}
     sources = {**street.sources, **{name: sources[name] for name in own}}
     return replace(street, starts_on=max(street.starts_on, row.starts_on), sources=sources, **own)
 
@@ -52,16 +50,29 @@ def local_figures(day: date) -> QuerySet[LocalFigures]:
     return LocalFigures.objects.filter(starts_on__lte=day).order_by("starts_on")
 
 
-def history(code: str, path: str = "") -> list[Procedure]:
-    """Every version of a procedure, planned ones too, newest first; with a path, as they hold in that community."""
+def _holding(day: date) -> QuerySet[ProcedureVersion]:
+    return ProcedureVersion.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
+
+
+def _on(versions: list[Any], day: date) -> Any:
+    return next((one for one in versions if one.starts_on <= day), versions[-1])
+
+
+def history(code: str, path: str = "") -> list[Any]:
+    """Every version of some rules, planned ones too, newest first; with a path, as they hold in that community."""
     street = [read(row) for row in ProcedureVersion.objects.filter(code=code).order_by("-starts_on")]
+    if (kind := kinds.of(code)) is not kinds.MEETINGS:
+        street.append(kind.shipped[code])
     local = list(LocalFigures.objects.filter(code=code, place__path=path).order_by("-starts_on")) if path else []
     return [
-        with_local(
-            next(one for one in street if one.starts_on <= day), next((r for r in local if r.starts_on <= day), None)
-        )
+        with_local(_on(street, day), next((row for row in local if row.starts_on <= day), None))
         for day in sorted({one.starts_on for one in street} | {row.starts_on for row in local}, reverse=True)
     ]
+
+
+def rules_on(code: str, day: date, path: str = "") -> Any:
+    """The version of known rules that holds on a day; before the first one, that."""
+    return _on(history(code, path), day)
 
 
 def procedures(day: date, path: str = "") -> list[Procedure]:
@@ -69,9 +80,15 @@ def procedures(day: date, path: str = "") -> list[Procedure]:
 
     With the path of a community they have its own figures.
     """
-    rows = ProcedureVersion.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
     own = {row.code: row for row in local_figures(day).filter(place__path=path)} if path else {}
-    return [with_local(read(row), own.get(row.code)) for row in rows.order_by("order", "pk")]
+    return [with_local(read(row), own.get(row.code)) for row in _holding(day).exclude(kind="").order_by("order", "pk")]
+
+
+def of_app(kind: kinds.Kind, day: date, path: str = "") -> list[Any]:
+    """The same for the rules of an app."""
+    holding = {**kind.shipped, **{row.code: read(row) for row in _holding(day).filter(code__in=kind.shipped)}}
+    own = {row.code: row for row in local_figures(day).filter(place__path=path)} if path else {}
+    return [with_local(one, own.get(code)) for code, one in holding.items()]
 
 
 def courses(found: list[Procedure]) -> list[tuple[Procedure | None, list[Procedure]]]:
@@ -91,17 +108,18 @@ def procedure_on(code: str, day: date, path: str = "") -> Procedure:
 
     A course of several meetings is refused: one of its steps has to be chosen.
     """
-    rows = ProcedureVersion.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), code=code, starts_on__lte=day)
-    row = rows.order_by("-starts_on").first()
+    row = _holding(day).exclude(kind="").filter(code=code).order_by("-starts_on").first()
     if row is None:
         raise Refusal(_("没有这个议事规程，或者那天还没有施行。"))
-    found = read(row)
+    found: Procedure = read(row)
     if found.steps:
         raise Refusal(_("“%(title)s”要开几次会，请选其中的一次。") % {"title": found.name})
-    return with_local(found, local_figures(day).filter(code=code, place__path=path).last()) if path else found
+    if path:
+        found = with_local(found, local_figures(day).filter(code=code, place__path=path).last())
+    return found
 
 
-def newest_local(code: str, path: str, today: date) -> Procedure:
+def newest_local(code: str, path: str, today: date) -> Any:
     """What a community's next change builds on: its last figures, also where they are only planned."""
     row = LocalFigures.objects.filter(code=code, place__path=path).order_by("starts_on").last()
-    return with_local(procedure_on(code, max(today, row.starts_on) if row else today), row)
+    return with_local(rules_on(code, max(today, row.starts_on) if row else today), row)

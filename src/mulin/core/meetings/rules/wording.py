@@ -73,6 +73,11 @@ class Figure:
     binds: bool = False
     since: date | None = None
 
+    @property
+    def ground(self) -> str:
+        """Where it comes from, in a few words."""
+        return (self.source or _("本地定的")) if self.checked else _("没有对过原文")
+
 
 def share_words(share: Share) -> str:
     """How much that is: at least, or more than.

@@ -14,13 +14,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.meetings import listed, queries
+from mulin.core.meetings import kinds, queries
 from mulin.core.meetings.actions.procedures import set_local_figures, set_procedure
 from mulin.core.meetings.forms.procedures import ProcedureForm
 from mulin.core.meetings.models import LocalFigures, Meeting
-from mulin.core.meetings.queries.procedures import courses, history, newest_local
-from mulin.core.meetings.rules import Procedure
-from mulin.core.meetings.rules.wording import figures, in_short
+from mulin.core.meetings.queries.procedures import courses, history, newest_local, of_app
+from mulin.core.meetings.rules.wording import in_short
 from mulin.core.meetings.views.asked import done, own_community, viewer_of
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Place
@@ -44,20 +43,18 @@ def _community(request: Request) -> Place | None:
 def procedures(request: Request) -> HttpResponse:
     """All procedures as they hold today, each with what it asks for in one line."""
     place = _community(request)
-    found = courses(queries.procedures(local_day(timezone.now()), place.path if place else ""))
+    today, path = local_day(timezone.now()), place.path if place else ""
+    found = courses(queries.procedures(today, path))
     groups = [(course, [(one, in_short(one)) for one in steps]) for course, steps in found]
-    context = {
-        "groups": groups,
-        "place": place,
-        "others": listed.on(local_day(timezone.now())),
-        "may_change": viewer_of(request).can_somewhere(VERB),
-    }
-    return render(request, "meetings/procedures.html", context)
+    others = [
+        (kind, [(one, kind.in_short(one)) for one in of_app(kind, today, path)]) for kind in kinds.OF_APPS.values()
+    ]
+    return render(request, "meetings/procedures.html", {"groups": groups, "place": place, "others": others})
 
 
-def _versions(code: str, place: Place | None) -> list[Procedure]:
+def _versions(code: str, place: Place | None) -> list[Any]:
     versions = history(code, place.path if place else "")
-    if not versions or versions[0].steps:
+    if not versions or getattr(versions[0], "steps", ()):
         raise Http404
     return versions
 
@@ -73,7 +70,7 @@ def _differing(code: str, today: date) -> list[Place]:
 @page(everybody=True)
 def procedure(request: Request, code: str) -> HttpResponse:
     """One procedure: every figure, where it comes from, and which versions there were."""
-    viewer, today = viewer_of(request), local_day(timezone.now())
+    viewer, today, kind = viewer_of(request), local_day(timezone.now()), kinds.of(code)
     meeting, version = None, request.GET.get("version")
     if number := request.GET.get("meeting", "").replace("\x00", ""):
         following = Meeting.objects.filter(procedure__startswith=f"{code}@").select_related("thread", "place")
@@ -92,36 +89,37 @@ def procedure(request: Request, code: str) -> HttpResponse:
     last_days = [None, *(later.starts_on - timedelta(days=1) for later in versions[:-1])]
     context = {
         "procedure": one,
-        "figures": list(figures(one, [other for other in versions if other.starts_on < held.starts_on])),
+        "figures": list(kind.figures(one, [other for other in versions if other.starts_on < held.starts_on])),
         "meeting": meeting,
         "place": place,
         "differing": _differing(code, today),
         "current": current,
         "versions": list(zip(versions, last_days, strict=True)),
         "since": held.starts_on if held != versions[-1] else None,
-        "may_call": viewer.can_somewhere("meeting.call"),
+        "kind": kind,
+        "may_call": kind is kinds.MEETINGS and viewer.can_somewhere("meeting.call"),
         "may_change": viewer.can_somewhere(VERB),
-        "may_differ": place and viewer.can("meeting.call", place.path) and held.held_in in ("", place.kind),
+        "may_differ": place and viewer.can(kind.verb, place.path) and held.held_in in ("", place.kind),
     }
     return render(request, "meetings/procedure.html", context)
 
 
-def _change(request: Request, one: Procedure, place: Place | None) -> HttpResponse:
-    now, by = timezone.now(), viewer_of(request)
+def _change(request: Request, one: Any, place: Place | None) -> HttpResponse:
+    now, by, kept = timezone.now(), viewer_of(request), kinds.of(one.code).kept
     form = ProcedureForm(request.POST or None, procedure=one, initial={"starts_on": max(one.starts_on, local_day(now))})
     back = reverse("meetings:procedure", args=[one.code]) + (f"?place={place.code}" if place else "")
 
-    def save(data: dict[str, Any]) -> Procedure:
+    def save(data: dict[str, Any]) -> Any:
         how: dict[str, Any] = {"figures": form.figures(), "starts_on": data["starts_on"], "source": data["source"]}
         if place:
             return set_local_figures(code=one.code, place=place, by=by, now=now, **how)
         return set_procedure(code=one.code, by=by, now=now, **how)
 
     if done(form, save):
-        messages.success(request, _("记下了。已经定好的会还按原来的规程。"))
+        messages.success(request, _("记下了。") + f" {kept}" if kept else _("记下了。已经定好的会还按原来的规程。"))
         return redirect(back)
     context = {"procedure": one, "form": form, "planned": one.starts_on > local_day(now), "place": place, "back": back}
-    return render(request, "meetings/change_procedure.html", context, status=status(request))
+    return render(request, "meetings/change_procedure.html", context | {"kept": kept}, status=status(request))
 
 
 @page(verb=VERB, post=True)
@@ -134,7 +132,7 @@ def change(request: Request, code: str) -> HttpResponse:
 def differ(request: Request, code: str, community: str) -> HttpResponse:
     """Other figures for one community from a day on."""
     place = gate.get(communities(), viewer_of(request), "read", code=community)
-    need_at(viewer_of(request), "meeting.call", place.path)
+    need_at(viewer_of(request), kinds.of(code).verb, place.path)
     if _versions(code, None)[0].held_in not in ("", place.kind):
         raise Http404
     return _change(request, newest_local(code, place.path, local_day(timezone.now())), place)

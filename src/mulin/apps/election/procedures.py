@@ -1,0 +1,64 @@
+"""The rules of elections among the procedures: what a place may set, and how far."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.election.policies import VERB
+from mulin.apps.election.rules import wording
+from mulin.apps.election.rules.usual import SHIPPED, Rules, from_facts
+from mulin.core.fields import WholeField
+from mulin.core.meetings import kinds
+from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
+
+RANGES = {
+    "list_days": (0, 90),
+    "objection_days": (0, 30),
+    "proxies": (0, 3),
+    "proxy_days": (0, 30),
+    "mobile_keepers": (2, 9),
+}
+
+
+def _fields(rules: Rules) -> dict[str, forms.Field]:
+    made: dict[str, forms.Field] = {
+        name: WholeField(label=wording.LABELS[name], min_value=least, max_value=most)
+        for name, (least, most) in RANGES.items()
+        if getattr(SHIPPED[rules.code], "proxies" if name == "proxy_days" else name)
+    }
+    for name, choices in wording.CHOICES.items():
+        made[name] = forms.ChoiceField(label=wording.LABELS[name], choices=choices, widget=forms.RadioSelect)
+    return made
+
+
+def _laxer(above: Rules, name: str, value: Any) -> bool:
+    """The law binds the sub-district, and whatever the sub-district has set binds its communities."""
+    held = getattr(above, name)
+    if above.source(name) in {LOCAL, UNVERIFIED} or value == held:
+        return False
+    return name not in RANGES or bool(value > held if name == "proxies" else value < held)
+
+
+def _in_short(rules: Rules) -> str:
+    said = gettext("%(title)s：%(words)s")
+    return gettext("；").join(said % vars(wording.figure(rules, one)) for one in ("turnout", "majority"))
+
+
+def register() -> None:
+    """Name them."""
+    kind = kinds.Kind(
+        shipped=SHIPPED,
+        read=from_facts,
+        figures=lambda rules, _earlier: wording.figures(rules),
+        in_short=_in_short,
+        laxer=_laxer,
+        verb=VERB,
+        fields=_fields,
+        title=_("选举的规则"),
+        kept=_("已经开始办的选举还按原来的规则。"),
+    )
+    kinds.register("election", kind)
