@@ -7,6 +7,7 @@ that is an error, never "everything".
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from operator import attrgetter
 from typing import Any, Protocol, TypeVar
 
 from django.db.models import Model, Q, QuerySet
@@ -73,6 +74,46 @@ class Policy(Protocol):
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Whether the viewer may do the verb to the row."""
         ...
+
+
+@dataclass(frozen=True)
+class Public:
+    """The policy of rows that everybody reads.
+
+    Anything else takes `verb` at the path in `column`. Without a verb the actions decide by themselves.
+    """
+
+    verb: str = ""
+    column: str = "place_path"
+
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+        """Every row, for any purpose."""
+        return rows
+
+    def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
+        """Reading is free."""
+        return verb == "read" or (bool(self.verb) and viewer.can(self.verb, _path(row, self.column)))
+
+
+@dataclass(frozen=True)
+class Holders:
+    """The policy of rows that are only for those who hold `verb` at the path in `column`."""
+
+    verb: str
+    column: str = "place_path"
+
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+        """The rows of her places, for any purpose."""
+        return rows.filter(viewer.scope(self.verb, self.column))
+
+    def may(self, viewer: Viewer, verb: str, row: Any) -> bool:  # noqa: ARG002
+        """The one verb covers reading and everything else."""
+        return viewer.can(self.verb, _path(row, self.column))
+
+
+def _path(row: Model, column: str) -> str:
+    path: str = attrgetter(column.replace("__", "."))(row)
+    return path
 
 
 _policies: dict[type[Model], Policy] = {}

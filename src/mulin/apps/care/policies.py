@@ -102,18 +102,6 @@ class FollowUpPolicy(_Policy):
         return _none()
 
 
-class BanPolicy:
-    """Who is kept apart, and why: only those who are trusted with it."""
-
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows.filter(viewer.scope(TRUST, "person__place_path"))
-
-    def may(self, viewer: Viewer, verb: str, row: Ban) -> bool:  # noqa: ARG002
-        """Reading is all there is."""
-        return viewer.can(TRUST, row.person.place_path)
-
-
 class RunPolicy:
     """Proposals: those who arrange help in all of their place."""
 
@@ -162,7 +150,7 @@ def register() -> None:
     gate.register(Pair, PairPolicy())
     gate.register(Visit, VisitPolicy())
     gate.register(FollowUp, FollowUpPolicy())
-    gate.register(Ban, BanPolicy())
+    gate.register(Ban, gate.Holders(TRUST, "person__place_path"))
     gate.register(Run, RunPolicy())
     gate.register(Contact, ContactPolicy())
     gate.register(Ask, AskPolicy())

@@ -13,18 +13,6 @@ from mulin.core.gate import Viewer
 VERB = "collective.keep"
 
 
-class Public:
-    """Everybody reads; whoever keeps the books there changes."""
-
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows
-
-    def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
-        """Reading is free."""
-        return verb == "read" or viewer.can(VERB, (row if isinstance(row, Books) else row.books).place_path)
-
-
 class Hers:
     """The member and the keeper. For the purpose `counter`, also who serves her there: one person at a time, logged."""
 
@@ -46,7 +34,8 @@ class Hers:
 
 def register() -> None:
     """Name the policies."""
-    for model in (Books, Asset, Contract, Payout, Statement):
-        gate.register(model, Public())
+    gate.register(Books, gate.Public(VERB))
+    for model in (Asset, Contract, Payout, Statement):
+        gate.register(model, gate.Public(VERB, "books__place_path"))
     gate.register(Stake, Hers())
     gate.register(Portion, Hers("stake__"))

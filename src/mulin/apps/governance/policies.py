@@ -2,25 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django.db.models import QuerySet
 
 from mulin.apps.governance.models import Demand, Mandate, Rating, Review, Signature
 from mulin.core import gate
 from mulin.core.gate import Viewer
-
-
-class Public:
-    """Everybody reads; the actions ask for their own verbs."""
-
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows
-
-    def may(self, viewer: Viewer, verb: str, row: Any) -> bool:  # noqa: ARG002
-        """Reading is free."""
-        return verb == "read"
 
 
 class SignaturePolicy:
@@ -39,5 +25,5 @@ class SignaturePolicy:
 def register() -> None:
     """Name the policies."""
     for model in (Demand, Mandate, Review, Rating):
-        gate.register(model, Public())
+        gate.register(model, gate.Public())
     gate.register(Signature, SignaturePolicy())

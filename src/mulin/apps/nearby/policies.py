@@ -13,30 +13,6 @@ from mulin.core.gate import Viewer
 VERB = "map.edit"
 
 
-class ComingPolicy:
-    """Who comes to the house is for everybody to know."""
-
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows
-
-    def may(self, viewer: Viewer, verb: str, row: HomeService) -> bool:
-        """Reading is free."""
-        return verb == "read" or viewer.can(VERB, row.place_path)
-
-
-class ReportPolicy:
-    """Reports lie with those who go and look."""
-
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows.filter(viewer.scope(VERB))
-
-    def may(self, viewer: Viewer, verb: str, row: Report) -> bool:  # noqa: ARG002
-        """Reading and answering are one verb."""
-        return viewer.can(VERB, row.place_path)
-
-
 class StudyPolicy:
     """Where something should stand is everybody's to read once it is shown; before, those who change the map there."""
 
@@ -54,6 +30,6 @@ class StudyPolicy:
 
 def register() -> None:
     """Name the policies."""
-    gate.register(HomeService, ComingPolicy())
-    gate.register(Report, ReportPolicy())
+    gate.register(HomeService, gate.Public(VERB))
+    gate.register(Report, gate.Holders(VERB))
     gate.register(Study, StudyPolicy())

@@ -24,18 +24,6 @@ from mulin.core.records.writing import Line
 from mulin.engines import typeset
 
 
-class IdentityPolicy:
-    """Everybody sees how a community looks; who publishes there chooses."""
-
-    def visible(self, rows: QuerySet[Identity], viewer: Viewer, purpose: str) -> QuerySet[Identity]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows
-
-    def may(self, viewer: Viewer, verb: str, row: Identity) -> bool:
-        """Reading is free."""
-        return verb == "read" or viewer.can(VERB, row.place_path)
-
-
 class SignPolicy:
     """Signs stand in the street; who changes the map there has them made."""
 
@@ -87,7 +75,7 @@ def worn(path: str) -> typeset.Look | None:
 def register() -> None:
     """Name policies, tell the threads, join the nightly check, dress the paper."""
     pdf_response.dress(worn)
-    gate.register(Identity, IdentityPolicy())
+    gate.register(Identity, gate.Public(VERB))
     gate.register(Sign, SignPolicy())
     entry_text.register((KIND,), tell)
     checks.register(checks.Check("社区的样子", Identity.objects.count, _faces))

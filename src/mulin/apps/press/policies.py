@@ -43,20 +43,8 @@ class IssuePolicy:
         return viewer.ref == SYSTEM.ref or viewer.can(verb, row.place_path)
 
 
-class PermitPolicy:
-    """A permit belongs to those who publish at its place."""
-
-    def visible(self, rows: QuerySet[Permit], viewer: Viewer, purpose: str) -> QuerySet[Permit]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows.filter(viewer.scope("press.publish", "place__path"))
-
-    def may(self, viewer: Viewer, verb: str, row: Permit) -> bool:  # noqa: ARG002
-        """One verb covers everything."""
-        return viewer.can("press.publish", row.place.path)
-
-
 def register() -> None:
     """Name the policies."""
-    gate.register(Permit, PermitPolicy())
+    gate.register(Permit, gate.Holders("press.publish", "place__path"))
     gate.register(Issue, IssuePolicy())
     gate.register(Article, ArticlePolicy())

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
@@ -11,18 +9,6 @@ from mulin.apps.sharing.models import Box, Copy, Item, Loan, Rule, Station
 from mulin.apps.sharing.queries.stations import kept_by
 from mulin.core import gate
 from mulin.core.gate import Viewer
-
-
-class PublicPolicy:
-    """Read by everybody, and changed by actions that ask for a keeper."""
-
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows
-
-    def may(self, viewer: Viewer, verb: str, row: object) -> bool:  # noqa: ARG002
-        """Reading only."""
-        return verb == "read"
 
 
 class LoanPolicy:
@@ -42,5 +28,5 @@ class LoanPolicy:
 def register() -> None:
     """Name the policies."""
     for model in (Station, Item, Copy, Box, Rule):
-        gate.register(model, PublicPolicy())
+        gate.register(model, gate.Public())
     gate.register(Loan, LoanPolicy())

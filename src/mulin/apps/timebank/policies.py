@@ -45,18 +45,6 @@ class OwnPolicy:
         return viewer.can(VERB, row.place_path) or (verb == "read" and str(row.person.uuid) == viewer.person)
 
 
-class SignaturePolicy:
-    """A community's line on a settlement is for those who keep hours there."""
-
-    def visible(self, rows: QuerySet[Signature], viewer: Viewer, purpose: str) -> QuerySet[Signature]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows.filter(viewer.scope(VERB, "place__path"))
-
-    def may(self, viewer: Viewer, verb: str, row: Signature) -> bool:  # noqa: ARG002
-        """As in `visible`."""
-        return viewer.can(VERB, row.place.path)
-
-
 class SkillPolicy:
     """A skill is shown to everybody while she lives here."""
 
@@ -75,4 +63,4 @@ def register() -> None:
     gate.register(Skill, SkillPolicy())
     gate.register(Application, OwnPolicy())
     gate.register(Holder, OwnPolicy())
-    gate.register(Signature, SignaturePolicy())
+    gate.register(Signature, gate.Holders(VERB, "place__path"))

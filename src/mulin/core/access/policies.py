@@ -29,30 +29,6 @@ class LoginPolicy:
         return viewer.can("access.manage", row.home) or (verb == "read" and viewer.ref == f"login:{row.uuid}")
 
 
-class RoleGrantPolicy:
-    """Roles are the steward's of their place."""
-
-    def visible(self, rows: QuerySet[RoleGrant], viewer: Viewer, purpose: str) -> QuerySet[RoleGrant]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows.filter(viewer.scope("access.manage", "place__path"))
-
-    def may(self, viewer: Viewer, verb: str, row: RoleGrant) -> bool:  # noqa: ARG002
-        """Reading and ending go together."""
-        return viewer.can("access.manage", row.place.path)
-
-
-class CardPolicy:
-    """Cards: those who may issue them there."""
-
-    def visible(self, rows: QuerySet[Card], viewer: Viewer, purpose: str) -> QuerySet[Card]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows.filter(viewer.scope("card.issue", "person__place_path"))
-
-    def may(self, viewer: Viewer, verb: str, row: Card) -> bool:  # noqa: ARG002
-        """Issuing, unlocking and revoking go together."""
-        return viewer.can("card.issue", row.person.place_path)
-
-
 class LookPolicy:
     """Who looked: readable by the person concerned, and by a steward of the whole street."""
 
@@ -87,7 +63,7 @@ def _whole(viewer: Viewer) -> bool:
 def register() -> None:
     """Name the policies."""
     gate.register(Login, LoginPolicy())
-    gate.register(RoleGrant, RoleGrantPolicy())
-    gate.register(Card, CardPolicy())
+    gate.register(RoleGrant, gate.Holders("access.manage", "place__path"))
+    gate.register(Card, gate.Holders("card.issue", "person__place_path"))
     gate.register(Look, LookPolicy())
     gate.register(ApiKey, ApiKeyPolicy())

@@ -38,20 +38,9 @@ class MembershipPolicy:
         return viewer.can("people.read" if verb == "read" else "places.edit", row.group.place_path)
 
 
-class OfficePolicy:
-    """Offices are public: people must know who holds them."""
-
-    def visible(self, rows: QuerySet[Office], viewer: Viewer, purpose: str) -> QuerySet[Office]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows
-
-    def may(self, viewer: Viewer, verb: str, row: Office) -> bool:
-        """Reading is free; changing wants places.edit."""
-        return verb == "read" or viewer.can("places.edit", row.group.place_path)
-
-
 def register() -> None:
     """Name the policies."""
     gate.register(Group, GroupPolicy())
     gate.register(Membership, MembershipPolicy())
-    gate.register(Office, OfficePolicy())
+    # People must know who holds an office.
+    gate.register(Office, gate.Public("places.edit", "group__place_path"))

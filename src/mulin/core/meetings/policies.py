@@ -9,30 +9,6 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance, Invitation, Listed, Meeting, Objection
 
 
-class MeetingPolicy:
-    """Meetings are held in the open."""
-
-    def visible(self, rows: QuerySet[Meeting], viewer: Viewer, purpose: str) -> QuerySet[Meeting]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows
-
-    def may(self, viewer: Viewer, verb: str, row: Meeting) -> bool:
-        """Reading is free; calling and keeping minutes wants meeting.call there."""
-        return verb == "read" or viewer.can("meeting.call", row.place_path)
-
-
-class AttendancePolicy:
-    """Who came is for those who keep the minutes; the public page shows numbers and those invited by office."""
-
-    def visible(self, rows: QuerySet[Attendance], viewer: Viewer, purpose: str) -> QuerySet[Attendance]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows.filter(viewer.scope("meeting.call", "meeting__place_path"))
-
-    def may(self, viewer: Viewer, verb: str, row: Attendance) -> bool:  # noqa: ARG002
-        """Keeping the list is calling the meeting."""
-        return viewer.can("meeting.call", row.meeting.place_path)
-
-
 class ListedPolicy:
     """The list of those entitled is for who keeps it; whoever agreed to be named is read by everybody."""
 
@@ -43,18 +19,6 @@ class ListedPolicy:
     def may(self, viewer: Viewer, verb: str, row: Listed) -> bool:
         """Reading a name that is published is free."""
         return (verb == "read" and row.named) or viewer.can("meeting.call", row.meeting.place_path)
-
-
-class ObjectionPolicy:
-    """What somebody said against the minutes is read with them, without her name; writing it down is keeping them."""
-
-    def visible(self, rows: QuerySet[Objection], viewer: Viewer, purpose: str) -> QuerySet[Objection]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows
-
-    def may(self, viewer: Viewer, verb: str, row: Objection) -> bool:
-        """Reading is free."""
-        return verb == "read" or viewer.can("meeting.call", row.meeting.place_path)
 
 
 class InvitationPolicy:
@@ -74,8 +38,10 @@ class InvitationPolicy:
 
 def register() -> None:
     """Name the policies."""
-    gate.register(Meeting, MeetingPolicy())
-    gate.register(Attendance, AttendancePolicy())
+    gate.register(Meeting, gate.Public("meeting.call"))
+    # Of those who came the public page shows numbers, and those invited by office.
+    gate.register(Attendance, gate.Holders("meeting.call", "meeting__place_path"))
     gate.register(Listed, ListedPolicy())
-    gate.register(Objection, ObjectionPolicy())
+    # An objection is read with the minutes, without her name.
+    gate.register(Objection, gate.Public("meeting.call", "meeting__place_path"))
     gate.register(Invitation, InvitationPolicy())

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django.db.models import QuerySet
 
 from mulin.core import gate
@@ -25,20 +23,8 @@ class PlacePolicy:
         return viewer.can("places.edit", row.path)
 
 
-class MapPolicy:
-    """What stands on the map is for everybody; changing it wants map.edit there."""
-
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
-        return rows
-
-    def may(self, viewer: Viewer, verb: str, row: Facility | WayEdit) -> bool:
-        """Reading is free."""
-        return verb == "read" or viewer.can("map.edit", row.place_path)
-
-
 def register() -> None:
     """Name the policies."""
     gate.register(Place, PlacePolicy())
-    gate.register(Facility, MapPolicy())
-    gate.register(WayEdit, MapPolicy())
+    gate.register(Facility, gate.Public("map.edit"))
+    gate.register(WayEdit, gate.Public("map.edit"))
