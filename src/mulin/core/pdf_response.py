@@ -44,8 +44,13 @@ def as_pdf(
     try:
         sheet = local_sheet(kind, data, place_path)
     except typeset.NoFont as reason:
-        return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
+        return not_printed(reason)
     response = HttpResponse(sheet.pdf, content_type="application/pdf")
     response["Content-Disposition"] = f'inline; filename="{file}.pdf"'
     response["Cache-Control"] = "no-store"
     return response
+
+
+def not_printed(reason: Exception) -> HttpResponse:
+    """The answer where this machine cannot draw something: the reason as plain text."""
+    return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")

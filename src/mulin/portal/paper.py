@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import paper
 from mulin.apps.voice.models import Sheet
 from mulin.core.pages import Request, page
+from mulin.core.pdf_response import not_printed
 from mulin.engines import typeset
 
 FORMS = {"say": Sheet.Form.SAY, "judge": Sheet.Form.JUDGE, "own": Sheet.Form.OWN, "my-data": None}
@@ -61,7 +62,7 @@ def form_pdf(request: Request, name: str) -> HttpResponse:
     try:
         sheet = typeset.sheet("form", _form(request, name))
     except typeset.NoFont as reason:
-        return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
+        return not_printed(reason)
     response = HttpResponse(sheet.pdf, content_type="application/pdf")
     response["Content-Disposition"] = f'inline; filename="{name}.pdf"'
     return response

@@ -10,9 +10,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.personal_data import STRUCK
-from mulin.apps.voice.paper import as_pdf, no_font
 from mulin.core.language import in_english, short_day
-from mulin.core.pdf_response import local_sheet
+from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import communities, community_path, duty_phone, street
@@ -43,10 +42,7 @@ def volume_pdf(
         found=_("这是一本私人的工作笔记。捡到了请不要翻看，打个电话，我们来取。"),
         english=in_english(),
     )
-    try:
-        return as_pdf(local_sheet("volume", piece, rows[-1].place.path), f"diary-{year}")
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    return as_pdf("volume", piece, file=f"diary-{year}", place_path=rows[-1].place.path)
 
 
 def copy_pdf(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: date) -> HttpResponse:
@@ -72,10 +68,7 @@ def copy_pdf(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: 
         points=20,
         english=in_english(),
     )
-    try:
-        return as_pdf(local_sheet("large_print", piece, rows[-1].place.path), "diary-copy")
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    return as_pdf("large_print", piece, file="diary-copy", place_path=rows[-1].place.path)
 
 
 def without(text: str, names: Iterable[str]) -> str:

@@ -14,10 +14,9 @@ from django.utils.translation import ngettext, pgettext
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries.brief import Attempt, Counted, Event
 from mulin.apps.reports.queries.brief_sentences import sentences
-from mulin.apps.voice.paper import as_pdf, no_font
 from mulin.apps.voice.rules.state import Result
 from mulin.core.language import in_english, short_day
-from mulin.core.pdf_response import local_sheet
+from mulin.core.pdf_response import as_pdf
 from mulin.core.places.queries import duty_phone, street
 from mulin.core.records.days import local_day
 from mulin.engines import typeset
@@ -146,8 +145,5 @@ def brief_pdf(request: HttpRequest, brief: Brief, found: Counted, *, now: dateti
     """One A4 document."""
     number = brief.thread.number
     link = request.build_absolute_uri(reverse("reports:brief", args=[number]))
-    try:
-        piece = printed(brief, found, link=link, now=now)
-        return as_pdf(local_sheet("brief", piece, brief.place.path), f"{number}-brief")
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    piece = printed(brief, found, link=link, now=now)
+    return as_pdf("brief", piece, file=f"{number}-brief", place_path=brief.place.path)

@@ -16,9 +16,8 @@ from mulin.apps.surveys.queries.surveys import code_of, questions
 from mulin.apps.surveys.rules import agreeing, spending
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
-from mulin.apps.voice.paper import as_pdf, no_font
 from mulin.core.language import in_english
-from mulin.core.pdf_response import local_sheet
+from mulin.core.pdf_response import as_pdf
 from mulin.core.places.models import Place
 from mulin.core.places.queries import communities, community_path, duty_phone, street
 from mulin.engines import typeset
@@ -145,13 +144,12 @@ def forms_pdf(
                 english=in_english(),
             )
         )
-    try:
-        return as_pdf(
-            local_sheet("large_print" if large else "form", pieces, survey.thread.place_path),
-            f"{survey.thread.number}-forms",
-        )
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    return as_pdf(
+        "large_print" if large else "form",
+        pieces,
+        file=f"{survey.thread.number}-forms",
+        place_path=survey.thread.place_path,
+    )
 
 
 def _wall(survey: Survey) -> list[typeset.Block]:
@@ -186,7 +184,4 @@ def results_pdf(request: HttpRequest, survey: Survey, *, today: date) -> HttpRes
         number=survey.thread.number,
         english=in_english(),
     )
-    try:
-        return as_pdf(local_sheet("poster", piece, survey.thread.place_path), f"{survey.thread.number}-results")
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    return as_pdf("poster", piece, file=f"{survey.thread.number}-results", place_path=survey.thread.place_path)

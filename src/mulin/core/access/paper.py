@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Literal
-
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
@@ -11,24 +9,23 @@ from django.utils.translation import pgettext
 from mulin.core.access import tokens
 from mulin.core.access.models import Card
 from mulin.core.language import in_english
-from mulin.core.pdf_response import in_large, local_sheet
-from mulin.core.places.models import Place
+from mulin.core.pdf_response import as_pdf, in_large, not_printed
 from mulin.core.places.queries import community_of, duty_phone, street
 from mulin.core.records.days import local_day
 from mulin.engines import typeset
+from mulin.engines.typeset.press import Name
 
 
-def _home(card: Card) -> tuple[str, str]:
-    """Name and telephone of the community of the card's holder."""
-    home: Place | None = community_of(card.person.place_path)
-    whole = street()
+def sender(path: str) -> tuple[str, str]:
+    """The name and the telephone that head a paper from there."""
+    home, whole = community_of(path), street()
     name = home.name if home else (whole.name if whole else _("社区"))
     return name, duty_phone(home, whole)
 
 
 def card_piece(card: Card, link: str) -> typeset.Card:
     """The card to carry."""
-    community, phone = _home(card)
+    community, phone = sender(card.person.place_path)
     return typeset.Card(
         name=card.person.name,
         community=community,
@@ -41,7 +38,7 @@ def card_piece(card: Card, link: str) -> typeset.Card:
 
 def letter_piece(card: Card, pin: str) -> typeset.Letter:
     """The letter with the PIN."""
-    community, phone = _home(card)
+    community, phone = sender(card.person.place_path)
     return typeset.Letter(
         sender=community,
         phone=phone,
@@ -62,13 +59,9 @@ def letter_piece(card: Card, pin: str) -> typeset.Letter:
     )
 
 
-def pdf(name: Literal["card", "letter"], piece: typeset.Piece, place_path: str = "") -> HttpResponse:
-    """Print one sheet; where the machine has no fonts for it, say so: the page to print remains."""
+def pdf(name: str, kind: Name, piece: typeset.Piece, place_path: str) -> HttpResponse:
+    """Print one sheet; where that cannot be done, say why: the page to print remains."""
     try:
-        sheet = local_sheet(name, piece, place_path)
-    except (typeset.NoFont, typeset.BadSheet) as reason:
-        return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
-    response = HttpResponse(sheet.pdf, content_type="application/pdf")
-    response["Content-Disposition"] = f'inline; filename="{name}.pdf"'
-    response["Cache-Control"] = "no-store"
-    return response
+        return as_pdf(kind, piece, file=name, place_path=place_path)
+    except typeset.BadSheet as reason:
+        return not_printed(reason)

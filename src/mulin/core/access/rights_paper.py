@@ -10,23 +10,17 @@ from typing import Any
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
 
+from mulin.core.access.paper import sender
 from mulin.core.language import in_english
-from mulin.core.pdf_response import in_large, local_sheet
+from mulin.core.pdf_response import in_large
 from mulin.core.people.actions.rights import FIELDS, Wrong
 from mulin.core.people.models import DataRequest, Person
 from mulin.core.people.personal_data import Part, Row
-from mulin.core.places.queries import community_of, duty_phone, street
 from mulin.core.records.days import local_day
 from mulin.engines import typeset
 
 Result = tuple[Any, int, Sequence[tuple[int, str]]]  # a part, how much of it went, how much stayed and why
 CELL = 1200  # characters of one cell; longer words run on in the next row
-
-
-def _home(path: str) -> tuple[str, str]:
-    home, whole = community_of(path), street()
-    name = home.name if home else (whole.name if whole else _("社区"))
-    return name, duty_phone(home, whole)
 
 
 def _day(when: date | datetime | None) -> str:
@@ -43,7 +37,7 @@ def _cells(row: Row) -> Iterator[tuple[str, str, str, str]]:
 
 def copy_piece(person: Person, parts: Sequence[Part], *, today: date) -> typeset.ListSheet:
     """Everything on one list, each part under its name."""
-    community, phone = _home(person.place_path)
+    community, phone = sender(person.place_path)
     rows: list[tuple[str, str, str, str]] = []
     for part in parts:
         rows.append(("", "", f"【{part.holding.title}】", ""))
@@ -67,7 +61,7 @@ def copy_piece(person: Person, parts: Sequence[Part], *, today: date) -> typeset
 
 def answer_piece(row: DataRequest, result: Sequence[Result], *, today: date) -> typeset.Letter:
     """What came of her request, to keep: done, and what went and what stayed; or no, why, and what she can do then."""
-    community, phone = _home(row.place_path)
+    community, phone = sender(row.place_path)
     person = row.person
     name = person.name if person else _("居民")
     return typeset.Letter(
@@ -112,18 +106,6 @@ def _done(row: DataRequest, result: Sequence[Result]) -> Iterator[str]:
             yield _("%(part)s：留下 %(n)s 样，因为：%(why)s") % {"part": title, "n": number, "why": why}
     if result:
         yield _("备份里的那一份过几个星期到期清掉；万一要用旧备份恢复，会照这份申请再删一遍。")
-
-
-def pdf(name: str, kind: Any, data: Any, place_path: str = "") -> HttpResponse:
-    """Print; where the machine has no fonts for it, say so: the page to print remains."""
-    try:
-        sheet = local_sheet(kind, data, place_path)
-    except (typeset.NoFont, typeset.BadSheet) as reason:
-        return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
-    response = HttpResponse(sheet.pdf, content_type="application/pdf")
-    response["Content-Disposition"] = f'inline; filename="{name}.pdf"'
-    response["Cache-Control"] = "no-store"
-    return response
 
 
 def as_file(person: Person, parts: Sequence[Part], *, now: datetime) -> HttpResponse:

@@ -23,7 +23,7 @@ from mulin.core.notifications.models import Way, Wish
 from mulin.core.notifications.policies import not_withheld
 from mulin.core.notifications.table import waiting_table
 from mulin.core.pages import Request, page
-from mulin.core.pdf_response import local_sheet
+from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
 from mulin.core.places.queries import community_of, duty_phone, street
 from mulin.core.records.days import local_day
@@ -84,14 +84,7 @@ def waiting_pdf(request: Request) -> HttpResponse:
     )
     subjects = [line.contact.subject for line in lines]
     with look(subjects=subjects, field="door", purpose="上门说一声", by=viewer, now=timezone.now()):
-        try:
-            printed = local_sheet("list", sheet, path)
-        except typeset.NoFont as reason:
-            return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
-    response = HttpResponse(printed.pdf, content_type="application/pdf")
-    response["Content-Disposition"] = 'inline; filename="doors.pdf"'
-    response["Cache-Control"] = "no-store"
-    return response
+        return as_pdf("list", sheet, file="doors", place_path=path)
 
 
 @page(verb="people.edit", get=False, post=True)

@@ -17,7 +17,7 @@ from mulin.apps.press.paper.identity import page_of, types
 from mulin.apps.press.paper.kit import parcel
 from mulin.apps.press.queries.identity import board, chosen, community, contact, face_of, rooms, usual
 from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
+from mulin.core.pdf_response import as_pdf, not_printed
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.refusals import Refusal
@@ -85,7 +85,7 @@ def guide(request: Request, code: str) -> HttpResponse:
     try:
         drawn = identity.guide(shown, types(), _contact(request, place), board(place), rooms=rooms(place, now))
     except typeset.NoFont as reason:
-        return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
+        return not_printed(reason)
     if "pdf" in request.GET:
         return as_pdf("drawn", page_of(drawn), file=f"face-{place.code}")
     return HttpResponse(drawn.svg(), content_type="image/svg+xml")
@@ -102,7 +102,7 @@ def kit(request: Request, code: str) -> HttpResponse:
     try:
         data = parcel(place, request.build_absolute_uri("/"), timezone.now())
     except (typeset.NoFont, Refusal) as reason:
-        return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
+        return not_printed(reason)
     response = HttpResponse(data, content_type="application/zip")
     response["Content-Disposition"] = f'attachment; filename="face-{place.code}.zip"'
     return response

@@ -21,7 +21,7 @@ from mulin.apps.press.queries.signs import USUAL, Spot, wrong_ones
 from mulin.apps.press.table import sign_table
 from mulin.core import gate
 from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
+from mulin.core.pdf_response import as_pdf, not_printed
 from mulin.core.places.models import Need, Place
 from mulin.core.places.queries import COMMUNITIES, community_title
 from mulin.core.places.walking import on
@@ -96,7 +96,7 @@ def sign_picture(request: Request, uuid: UUID) -> HttpResponse:
     try:
         panel = drawn(row, timezone.now())
     except (typeset.NoFont, Refusal) as reason:
-        return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
+        return not_printed(reason)
     if "pdf" in request.GET:
         return as_pdf("drawn", page_of(panel, cut=True), file=f"sign-{row.kind}-{row.pk}")
     return HttpResponse(panel.svg(), content_type="image/svg+xml")

@@ -12,6 +12,7 @@ from django.utils.http import quote_etag
 from mulin.apps.press.paper.identity import types
 from mulin.apps.press.queries.identity import PLAIN, chosen, community, usual
 from mulin.core.pages import Request, page
+from mulin.core.pdf_response import not_printed
 from mulin.engines import identity, typeset
 from mulin.engines.identity import lockups
 
@@ -57,7 +58,7 @@ def picture(request: Request, code: str, name: str) -> HttpResponse:
     try:
         return _kept(request, DRAWN[name](_face(code)), SVG)
     except typeset.NoFont as reason:
-        return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
+        return not_printed(reason)
 
 
 @page(everybody=True)

@@ -72,8 +72,8 @@ def card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
     if row.token_mac not in tokens.macs("card", token) or not tokens.is_pin(pin):
         raise Http404
     if what == "card":
-        return paper.pdf("card", paper.card_piece(row, card_address(request, token)), row.person.place_path)
-    return paper.pdf("letter", paper.letter_piece(row, pin), row.person.place_path)
+        return paper.pdf("card", "card", paper.card_piece(row, card_address(request, token)), row.person.place_path)
+    return paper.pdf("letter", "letter", paper.letter_piece(row, pin), row.person.place_path)
 
 
 @page(verb="card.issue", get=False, post=True)

@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
-from mulin.core.access import rights_paper
+from mulin.core.access import paper, rights_paper
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people import actions, personal_data, queries
@@ -68,7 +68,7 @@ def my_copy(request: Request, form: str) -> HttpResponse:
     if form == "json":
         return rights_paper.as_file(person, parts, now=now)
     piece = rights_paper.copy_piece(person, parts, today=local_day(now))
-    return rights_paper.pdf("my-data", "list", piece, person.place_path)
+    return paper.pdf("my-data", "list", piece, person.place_path)
 
 
 @page(signed_in=True, get=False, post=True)

@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
-from mulin.core.access import rights_paper
+from mulin.core.access import paper, rights_paper
 from mulin.core.access.actions import look
 from mulin.core.access.naming import names
 from mulin.core.access.table import request_table
@@ -209,7 +209,7 @@ def copy(request: Request, uuid: UUID, form: str = "html") -> HttpResponse:
         return rights_paper.as_file(row.person, parts, now=now)
     if form == "pdf":
         piece = rights_paper.copy_piece(row.person, parts, today=local_day(now))
-        return rights_paper.pdf("copy", "list", piece, row.person.place_path)
+        return paper.pdf("copy", "list", piece, row.person.place_path)
     context = {"row": row, "person": row.person, "parts": parts, "today": local_day(now)}
     return render(request, "access/copy.html", context)
 
@@ -223,4 +223,4 @@ def letter_pdf(request: Request, uuid: UUID) -> HttpResponse:
     if row.state == State.OPEN or forgotten or (row.kind == Kind.COPY and row.state == State.DONE):
         raise Http404
     piece = rights_paper.answer_piece(row, _result(row), today=local_day(timezone.now()))
-    return rights_paper.pdf("answer", "letter", piece, row.place_path)
+    return paper.pdf("answer", "letter", piece, row.place_path)
