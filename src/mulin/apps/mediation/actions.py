@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 
-from django.http import Http404
 from django.utils import translation
 from django.utils.translation import gettext as _
 
@@ -30,7 +29,7 @@ from mulin.core.places.normal import name_key
 from mulin.core.places.permission import need_at
 from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.sealed import seal
 from mulin.core.records.writing import Writer, writing
 from mulin.core.refusals import need
@@ -112,9 +111,7 @@ class _File:
 def _holding(number: str, by: Viewer, now: datetime, key: str, *, party: int = 0) -> Iterator[_File]:
     """Lock and fold the case, for a worker or for that party herself."""
     with writing(by=by, now=now) as writer:
-        case = locked(Case, "thread", "place", thread__number=number)
-        if case is None:
-            raise Http404
+        case = locked_or_404(Case, "thread", "place", thread__number=number)
         if not (by.person and case.parties.filter(order=party, person__uuid=by.person).exists()):
             gate.need(by, "work", case)
         yield _File(writer, case, rules.fold(writer.lines(case.thread)), idempotency.claim(key, now=now) is not None)

@@ -22,7 +22,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key
 from mulin.core.records import idempotency
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.sealed import seal
 from mulin.core.refusals import need
 
@@ -51,9 +51,7 @@ def note(*, kind: str, place: Place, text: str, by: Viewer, now: datetime, name:
 
 
 def _take(uuid: UUID, verb: str, by: Viewer) -> Report:
-    row = locked(Report, "place", uuid=uuid)
-    if row is None:
-        raise Http404
+    row = locked_or_404(Report, "place", uuid=uuid)
     gate.need(by, verb, row)
     need(row.closed_at is None, _("这一条已经有人记过结果了。"))
     return row

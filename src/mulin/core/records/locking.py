@@ -7,6 +7,7 @@ from typing import Any, TypeVar
 
 from django.db import InterfaceError, OperationalError, connection
 from django.db.models import Model
+from django.http import Http404
 
 AnyModel = TypeVar("AnyModel", bound=Model)
 
@@ -21,6 +22,14 @@ def locked(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | None
         return next(iter(rows.select_related(*joins).filter(**lookup)), None)
     found = list(rows.select_for_update(of=("self",)).filter(**lookup).values_list("pk", flat=True))
     return rows.select_related(*joins).get(pk=found[0]) if found else None
+
+
+def locked_or_404(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel:
+    """As `locked`, for an action that needs the row."""
+    row = locked(model, *joins, **lookup)
+    if row is None:
+        raise Http404
+    return row
 
 
 def save_locked(rows: Sequence[Model], fields: list[str]) -> None:

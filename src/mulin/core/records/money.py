@@ -13,7 +13,6 @@ from datetime import date, datetime
 from typing import Any
 
 from django.db.models import QuerySet
-from django.http import Http404
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
@@ -23,7 +22,7 @@ from mulin.core import costs
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments, checks, entry_text, idempotency
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import Attachment, Entry, Money, Thread
 from mulin.core.records.writing import Line, Writer, writing
 from mulin.core.refusals import need
@@ -140,9 +139,7 @@ def counter(thread: Thread, uuid: str, *, why: str, by: Viewer, now: datetime, k
     with writing(by=by, now=now) as writer:
         if idempotency.claim(key, now=now) is not None:
             return None
-        wrong = locked(Money, uuid=uuid, thread=thread)
-        if wrong is None:
-            raise Http404
+        wrong = locked_or_404(Money, uuid=uuid, thread=thread)
         need(why.strip(), _("请写明错在哪里。"))
         need(wrong.counters_id is None, _("这一笔本身就是冲销。要恢复原来那一笔，请重新记一次。"))
         need(not Money.objects.filter(counters=wrong).exists(), _("这一笔已经冲销过了。"))

@@ -6,7 +6,6 @@ from datetime import datetime
 
 from django.db import transaction
 from django.db.models import QuerySet
-from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import notices
@@ -21,7 +20,7 @@ from mulin.core.access.viewers import viewer_of
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.queries import prefixes
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.refusals import need
 
 Kind, Result = FollowUp.Kind, FollowUp.Result
@@ -68,9 +67,7 @@ def drop(rows: QuerySet[FollowUp], now: datetime) -> int:
 
 
 def _held(row: FollowUp, by: Viewer) -> FollowUp:
-    held = locked(FollowUp, "pair__person", "pair__helper__person", "visit", pk=row.pk)
-    if held is None:
-        raise Http404
+    held = locked_or_404(FollowUp, "pair__person", "pair__helper__person", "visit", pk=row.pk)
     gate.need(by, VERB, held)
     need(held.done_at is None, _("这件事已经有人办完了。"))
     need(not involved(held, by), _("这件事是您记的，或者和您有关，要请另一位同事来定。"))

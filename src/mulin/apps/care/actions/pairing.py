@@ -26,7 +26,7 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.permission import need_at
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.refusals import Refusal, need
 
 HELPER, HOME = "helper", "home"
@@ -122,10 +122,7 @@ def need_side(by: Viewer, pair: Pair, side: str) -> None:
 
 def held(pair: Pair) -> Pair:
     """The pair, locked until the transaction ends."""
-    found = locked(Pair, "helper__person", "person", "replaces", "run", pk=pair.pk)
-    if found is None:
-        raise Http404
-    return found
+    return locked_or_404(Pair, "helper__person", "person", "replaces", "run", pk=pair.pk)
 
 
 def answer(*, pair: Pair, side: str, yes: bool, by: Viewer, now: datetime) -> Pair:

@@ -20,7 +20,7 @@ from mulin.core.events import HelpConfirmed, HelpGiven, HelpReviewed, VisitDenie
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked, locked_or_404
 from mulin.core.refusals import Refusal, need
 
 CONFIRM = "care.confirm"
@@ -56,9 +56,7 @@ def plan(*, pair: Pair, starts_at: datetime, minutes: int, service: str, by: Vie
 
 
 def _held(visit: Visit, by: Viewer) -> Visit:
-    row = locked(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
-    if row is None:
-        raise Http404
+    row = locked_or_404(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
     need_side(by, row.pair, HELPER)
     return row
 

@@ -33,7 +33,7 @@ from mulin.core.places.permission import need_at
 from mulin.core.places.version import fingerprint
 from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.writing import Writer, writing
 from mulin.core.refusals import Changed, Refusal, need
 
@@ -57,9 +57,7 @@ class About:
 
 def take(number: str, by: Viewer, verb: str = KEEP) -> Association:
     """The association, locked, as far as the actor may do that to it."""
-    row = locked(Association, "thread", "group", thread__number=number)
-    if row is None:
-        raise Http404
+    row = locked_or_404(Association, "thread", "group", thread__number=number)
     gate.need(by, verb, row)
     return row
 

@@ -18,7 +18,7 @@ from mulin.core.notifications import personal
 from mulin.core.people.models import Person
 from mulin.core.records import idempotency
 from mulin.core.records.days import ZONE, local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.writing import Writer, writing
 
 THREAD = "activity"
@@ -69,9 +69,7 @@ class Held:
 def holding(number: str, by: Viewer, now: datetime, key: str = "", *, anybody: bool = False) -> Iterator[Held]:
     """Lock an activity for whoever runs it; with `anybody` the action asks for the permission itself."""
     with writing(by=by, now=now) as writer:
-        activity = locked(Activity, "thread", "leader", thread__number=number)
-        if activity is None:
-            raise Http404
+        activity = locked_or_404(Activity, "thread", "leader", thread__number=number)
         held = Held(writer, activity)
         if not anybody and not held.runs:
             raise Http404

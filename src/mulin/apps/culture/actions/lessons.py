@@ -10,7 +10,6 @@ from typing import Any
 
 from django.db import transaction
 from django.db.models import QuerySet
-from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture import films
@@ -28,7 +27,7 @@ from mulin.core.places.permission import need_at
 from mulin.core.places.version import fingerprint
 from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.writing import Writer, writing
 from mulin.core.refusals import Changed, need
 
@@ -56,9 +55,7 @@ class Words:
 
 def take(number: str, by: Viewer, verb: str = WRITE) -> Lesson:
     """The lesson, locked, as far as the actor may do that to it."""
-    row = locked(Lesson, "thread", "place", thread__number=number)
-    if row is None:
-        raise Http404
+    row = locked_or_404(Lesson, "thread", "place", thread__number=number)
     gate.need(by, verb, row)
     return row
 

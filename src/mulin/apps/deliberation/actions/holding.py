@@ -8,8 +8,6 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from django.http import Http404
-
 from mulin.apps.deliberation.models import Duty, Resolution, ResolvedMatter
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.core.gate import Viewer
@@ -17,7 +15,7 @@ from mulin.core.groups.models import Group
 from mulin.core.places.permission import need_at
 from mulin.core.records import idempotency
 from mulin.core.records.days import end_of
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.writing import Line, Writer, writing
 
 
@@ -42,9 +40,7 @@ class Held:
 def holding(number: str, *, by: Viewer, now: datetime, key: str = "", need: bool = True) -> Iterator[Held]:
     """Lock the resolution of that number and fold its entries; rows and face are written at the end."""
     with writing(by=by, now=now) as writer:
-        row = locked(Resolution, "thread", "meeting__thread", thread__number=number)
-        if row is None:
-            raise Http404
+        row = locked_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
         if need:
             need_at(by, "meeting.call", row.place_path)
         again = idempotency.claim(key, now=now) is not None

@@ -32,7 +32,7 @@ from mulin.core.places.address import leading
 from mulin.core.places.models import Place
 from mulin.core.places.queries import by_address
 from mulin.core.records import idempotency, search
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.refusals import Refusal
 
 
@@ -150,9 +150,7 @@ def _versions(note: Note) -> list[str]:
 
 def take(uuid: UUID, *, by: Viewer) -> DiaryEntry:
     """Lock an entry of one's own."""
-    entry = locked(DiaryEntry, "place", uuid=uuid)
-    if entry is None:
-        raise Http404
+    entry = locked_or_404(DiaryEntry, "place", uuid=uuid)
     gate.need(by, "own", entry)
     return entry
 

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from typing import TypeVar
 
-from django.http import Http404
-
 from mulin.apps.governance.models import Registered
 from mulin.core.places.models import Place
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import Writer
 
@@ -26,10 +24,7 @@ def open_thread(writer: Writer, kind: str, title: str, place: Place) -> Thread:
 
 def take(model: type[Row], number: str) -> Row:
     """The row of that number, locked until the transaction ends."""
-    row = locked(model, "thread", "place", thread__number=number)
-    if row is None:
-        raise Http404
-    return row
+    return locked_or_404(model, "thread", "place", thread__number=number)
 
 
 def record(writer: Writer, row: Registered, verb: str, state: str) -> None:

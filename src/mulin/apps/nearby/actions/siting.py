@@ -26,7 +26,7 @@ from mulin.core.places.permission import need_at
 from mulin.core.places.walking import Ground, ground, on
 from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.writing import Writer, writing
 from mulin.core.refusals import Refusal, need
 
@@ -76,10 +76,7 @@ def _begin(kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Vi
 
 
 def _take(number: str) -> Study:
-    study = locked(Study, "thread", "place", thread__number=number)
-    if study is None:
-        raise Http404
-    return study
+    return locked_or_404(Study, "thread", "place", thread__number=number)
 
 
 def _move(writer: Writer, study: Study, to: str, **facts: Any) -> None:

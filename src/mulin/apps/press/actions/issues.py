@@ -32,7 +32,7 @@ from mulin.core.jobs.work import Work
 from mulin.core.places.models import Place
 from mulin.core.places.permission import need_at
 from mulin.core.records import idempotency
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked, locked_or_404
 from mulin.core.refusals import Changed, need
 from mulin.engines.typeset import BadSheet
 from mulin.engines.typeset.newspaper import Dropped, Layout, page_pictures, spread
@@ -115,9 +115,7 @@ def sort_out(issue: Issue, pieces: list[news.Piece]) -> None:
 
 def _take(uuid: UUID, by: Viewer) -> Issue:
     """The issue, locked; nothing of a printed one changes."""
-    issue = locked(Issue, "place", uuid=uuid)
-    if issue is None:
-        raise Http404
+    issue = locked_or_404(Issue, "place", uuid=uuid)
     gate.need(by, PUBLISH, issue)
     need(issue.printed_at is None, _("这一期已经出版，不能再改。要更正，请写更正。"))
     return issue

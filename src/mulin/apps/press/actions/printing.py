@@ -6,7 +6,6 @@ from dataclasses import replace
 from datetime import datetime
 from uuid import UUID
 
-from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.actions.issues import PUBLISH, _take, lay_out_again
@@ -18,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.pdf_response import look_of
 from mulin.core.places.acts import acts_of
 from mulin.core.records import attachments, way_back
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.refusals import Changed, Refusal, need
 from mulin.engines import typeset
@@ -91,9 +90,7 @@ def take_back(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
     """Make a just published issue a proof again, under the same number; its files are removed."""
     seen = gate.get(Issue.objects.defer("sheet"), by, "desk", uuid=uuid)
     with acts_of(seen.place_path, kind=KIND, title=seen.name, by=by, now=now, public=True) as acts:
-        issue = locked(Issue, "place", uuid=uuid)
-        if issue is None:
-            raise Http404
+        issue = locked_or_404(Issue, "place", uuid=uuid)
         way_back.need_in_time(issue.printed_at, now)
         later = Issue.objects.filter(place=issue.place, number__gt=issue.number)
         need(not later.exists(), _("下一期已经开始做了，这一期不能撤回。有错请写更正。"))

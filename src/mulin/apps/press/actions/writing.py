@@ -26,7 +26,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency
 from mulin.core.records.days import end_of, local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.writing import Writer, writing
 from mulin.core.refusals import Changed, Refusal
 
@@ -51,9 +51,7 @@ class Wording:
 
 def take(uuid: UUID, by: Viewer, verb: str = WRITE) -> Article:
     """The article, locked, as far as the actor may do that to it."""
-    article = locked(Article, "thread", "place", uuid=uuid)
-    if article is None:
-        raise Http404
+    article = locked_or_404(Article, "thread", "place", uuid=uuid)
     gate.need(by, verb, article)
     return article
 

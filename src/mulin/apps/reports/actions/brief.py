@@ -25,7 +25,7 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import Chain
 from mulin.core.records.writing import REGISTER, writing
 from mulin.core.refusals import Changed, Refusal
@@ -52,9 +52,7 @@ def _checked(asking: Asking) -> Asking:
 
 
 def _take(number: str, by: Viewer, *states: str) -> Brief:
-    brief = locked(Brief, "thread", "place", thread__number=number)
-    if brief is None:
-        raise Http404
+    brief = locked_or_404(Brief, "thread", "place", thread__number=number)
     gate.need(by, "write", brief)
     if brief.state not in states:
         raise Refusal(_("这份建议现在是“%(state)s”，不能这样做。") % {"state": brief.get_state_display()})

@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from django.db import transaction
-from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import book
@@ -25,7 +24,7 @@ from mulin.core.places.normal import tidy
 from mulin.core.places.permission import need_at
 from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.refusals import Refusal, need
 from mulin.engines.ledger import in_force
 
@@ -54,9 +53,7 @@ class Plan:
 
 def take(row: Help, by: Viewer, verb: str = "read") -> Help:
     """The row as it stands now, locked; 404 for whoever may not."""
-    held = locked(Help, "helper", "served", pk=row.pk)
-    if held is None:
-        raise Http404
+    held = locked_or_404(Help, "helper", "served", pk=row.pk)
     gate.need(by, verb, held)
     return held
 

@@ -10,8 +10,6 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from django.http import Http404
-
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions.informing import inform
@@ -19,7 +17,7 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.projection import project, project_rows
 from mulin.core.places.permission import need_at
 from mulin.core.records import idempotency
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import Line, Writer, writing
 
@@ -82,9 +80,7 @@ def _take(writer: Writer, number: str) -> Transition:
     kept = _kept_as(number)
     if kept is not None and (held := kept.hand_on(writer)) is not None:
         return held
-    meeting = locked(Meeting, "thread", "convenor", "place", thread__number=number)
-    if meeting is None:
-        raise Http404
+    meeting = locked_or_404(Meeting, "thread", "convenor", "place", thread__number=number)
     lines = writer.lines(meeting.thread)
     state = rules.fold(lines)
     assert state is not None  # noqa: S101  the row exists only behind its first entry
