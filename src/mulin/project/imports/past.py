@@ -20,7 +20,6 @@ from mulin.project.imports.background import UNDO
 from mulin.project.imports.lists import KINDS
 from mulin.project.imports.models import Import
 from mulin.project.imports.plan import Problem
-from mulin.project.imports.views import viewer_of
 
 ROWS, MANY = 50, 500
 
@@ -28,7 +27,7 @@ ROWS, MANY = 50, 500
 @page(signed_in=True)
 def past(request: Request) -> HttpResponse:
     """Every list that whoever asks may look after, the newest first."""
-    viewer = viewer_of(request)
+    viewer = request.viewer
     kinds = [kind for kind in KINDS.values() if viewer.can_somewhere(kind.verb)]
     if not kinds:
         raise Http404
@@ -42,7 +41,7 @@ def past(request: Request) -> HttpResponse:
 @page(signed_in=True)
 def one(request: Request, uuid: UUID) -> HttpResponse:
     """One import: its figures, the rows that went back, what undoing it would do or could not do."""
-    viewer, now = viewer_of(request), timezone.now()
+    viewer, now = request.viewer, timezone.now()
     source = gate.get(Import.objects.all(), viewer, "read", uuid=uuid)
     problems = _returned(source, viewer)
     called = names([source.by, source.undone_by])
@@ -70,7 +69,7 @@ def _returned(source: Import, viewer: Viewer) -> list[Problem]:
 @page(signed_in=True, get=False, post=True)
 def undo(request: Request, uuid: UUID) -> HttpResponse:
     """Take everything back that the list did, as far as nothing was built on it."""
-    viewer, now = viewer_of(request), timezone.now()
+    viewer, now = request.viewer, timezone.now()
     source = gate.get(Import.objects.all(), viewer, "read", uuid=uuid)
     with press(request):
         if source.new + source.changed > MANY:

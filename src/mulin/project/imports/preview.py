@@ -32,7 +32,7 @@ from mulin.project.imports.models import Import
 from mulin.project.imports.past import one
 from mulin.project.imports.plan import Plan
 from mulin.project.imports.points import first_point, named
-from mulin.project.imports.views import mine, viewer_of
+from mulin.project.imports.views import mine
 from mulin.project.spreadsheet import Sheet, WhichSheet, read
 
 FIRST_ROWS, ROWS = 20, 100
@@ -43,7 +43,7 @@ QUICK = 500  # rows that are checked and written while one waits; more are broug
 @page(signed_in=True, post=True)
 def staged(request: Request, uuid: UUID) -> HttpResponse:
     """What is in the list and what it would do; a POST brings the good rows in."""
-    there = Import.objects.filter(upload=uuid, by=viewer_of(request).ref).first()
+    there = Import.objects.filter(upload=uuid, by=request.viewer.ref).first()
     if there is not None:  # pressed twice, or the browser's way back
         return one(request, there.uuid) if request.method == "GET" else redirect("imports:one", there.uuid)
     upload, kind = mine(request, uuid)
@@ -73,7 +73,7 @@ def staged(request: Request, uuid: UUID) -> HttpResponse:
 def _said(request: Request, upload: staging.Staged) -> HttpResponse:
     """Which sheet or map is meant, or that it is another kind of list."""
     kind = KINDS.get(request.POST.get("instead", upload.kind))
-    if kind is not None and viewer_of(request).can_somewhere(kind.verb):
+    if kind is not None and request.viewer.can_somewhere(kind.verb):
         sheet, asked = request.POST.get("sheet", upload.sheet)[:120], request.POST.get("coordinates", "")
         coordinates = asked if asked in Coordinates else upload.coordinates
         staging.note(replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates))
@@ -81,7 +81,7 @@ def _said(request: Request, upload: staging.Staged) -> HttpResponse:
 
 
 def _mapping(request: Request, kind: Kind, sheet: Sheet) -> MappingForm:
-    own = communities().filter(viewer_of(request).scope(kind.verb, "path"))
+    own = communities().filter(request.viewer.scope(kind.verb, "path"))
     given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
     if given is None:
         codes = list(own.values_list("code", flat=True)[:2])
@@ -91,7 +91,7 @@ def _mapping(request: Request, kind: Kind, sheet: Sheet) -> MappingForm:
 
 def _looked_at(request: Request, kind: Kind, sheet: Sheet, form: MappingForm) -> Plan:
     """What the list would do; of a long one, the first rows."""
-    job = kind.make(by=viewer_of(request), now=timezone.now(), community=form.community())
+    job = kind.make(by=request.viewer, now=timezone.now(), community=form.community())
     return job.check(sheet.part(0, QUICK) if len(sheet.lines) > QUICK else sheet, form.mapped())
 
 
@@ -107,7 +107,7 @@ def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, f
         "told": [*sheet.told, *kind.remarks(sheet, mapped)],
         "key": secrets.token_hex(16),
         "earlier": history.earlier(upload.data, kind.code),
-        "other": other if other and viewer_of(request).can_somewhere(other.verb) else None,
+        "other": other if other and request.viewer.can_somewhere(other.verb) else None,
         "columns": [(sheet.head[index], one.label) for one, index in columns],
         "heads": [one.label for one, _index in columns],
         "first": [
@@ -122,7 +122,7 @@ def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, f
 def _maps(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[Coordinates, str]]:
     """Where the first point of the list would lie, by the map it was copied from: a picture, if this street has one."""
     where = first_point(sheet, mapped)
-    drawn = viewer_of(request).can_somewhere(VERB) and ground(timezone.now()) is not None
+    drawn = request.viewer.can_somewhere(VERB) and ground(timezone.now()) is not None
     return [
         (source, f"{reverse('nearby:map')}?{urlencode({'at': at, 'half': AROUND, 'points': at})}" if drawn else "")
         for source, at in where.items()
@@ -144,7 +144,7 @@ def _write(
     request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, form: MappingForm
 ) -> tuple[Plan | None, Import | None]:
     """Check again and write the good rows, once; no import when there are none, or something changed under it."""
-    by, now, key = viewer_of(request), timezone.now(), f"import:{upload.uuid}"
+    by, now, key = request.viewer, timezone.now(), f"import:{upload.uuid}"
     with press(request):
         with transaction.atomic():
             earlier = idempotency.claim(key, now=now)
@@ -182,7 +182,7 @@ def _ask(request: Request, upload: staging.Staged, form: MappingForm, rows: int)
     with transaction.atomic():
         job = jobs.ask(
             KIND,
-            by=viewer_of(request),
+            by=request.viewer,
             now=now,
             key=f"{KIND}:{upload.uuid}:{pressed}",
             facts={

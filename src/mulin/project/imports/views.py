@@ -14,7 +14,6 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.csv_export import as_csv
-from mulin.core.gate import Viewer
 from mulin.core.pages import Request, opens, page
 from mulin.core.submit import status
 from mulin.project.imports import hints, returned, staging
@@ -26,13 +25,8 @@ from mulin.project.spreadsheet import MOST_BYTES, BadTable, WhichSheet, read
 STEWARD = "access.manage"  # sets the street up, so she is told which role brings in the lists that she may not
 
 
-def viewer_of(request: Request) -> Viewer:
-    """Who asks."""
-    return request.viewer
-
-
 def _upload(request: Request, kind: Kind) -> HttpResponse:
-    viewer = viewer_of(request)
+    viewer = request.viewer
     may = viewer.can_somewhere(kind.verb)
     if request.method == "POST" and not may:
         raise Http404
@@ -59,7 +53,7 @@ def _upload(request: Request, kind: Kind) -> HttpResponse:
 
 
 def _keep(request: Request, kind: Kind, data: bytes, name: str | None) -> HttpResponse:
-    owner, now = viewer_of(request).ref, timezone.now()
+    owner, now = request.viewer.ref, timezone.now()
     return redirect("imports:staged", staging.keep(data, kind=kind.code, owner=owner, name=name or "", now=now).uuid)
 
 
@@ -171,7 +165,7 @@ def form(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
 
 def mine(request: Request, uuid: UUID) -> tuple[staging.Staged, Kind]:
     """The upload of whoever asks, and what kind of list it is."""
-    viewer = viewer_of(request)
+    viewer = request.viewer
     staged = staging.find(uuid, owner=viewer.ref, now=timezone.now())
     if staged is None or not viewer.can_somewhere(KINDS[staged.kind].verb):
         raise Http404

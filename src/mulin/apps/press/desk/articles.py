@@ -43,20 +43,16 @@ from mulin.core.submit import rebase, status, submit
 ROWS = 20
 
 
-def _viewer(request: Request) -> Viewer:
-    return request.viewer
-
-
 def found(request: Request, number: str) -> Article:
     """The article of that number, for those who write at its place."""
     rows = Article.objects.select_related("thread", "place")
-    return gate.get(rows, _viewer(request), "desk", thread__number=number)
+    return gate.get(rows, request.viewer, "desk", thread__number=number)
 
 
 @page(verb=WRITE)
 def desk(request: Request) -> HttpResponse:
     """The piles, and the articles of one of them; first what waits for somebody else to look at it."""
-    viewer, asked = _viewer(request), request.GET.get("state", "")
+    viewer, asked = request.viewer, request.GET.get("state", "")
     piles = drafts.piles(viewer)
     first = State.REVIEW if piles[State.REVIEW] and viewer.can_somewhere(PUBLISH) else State.DRAFT
     state = State(asked) if asked in State.values else first
@@ -76,7 +72,7 @@ def desk(request: Request) -> HttpResponse:
 @page(verb=WRITE, post=True)
 def new(request: Request) -> HttpResponse:
     """Begin an article."""
-    viewer = _viewer(request)
+    viewer = request.viewer
     places = Place.objects.filter(viewer.scope(WRITE, "path"), kind__in=[Kind.STREET, *COMMUNITIES]).order_by("path")
     kind = {"kind": request.GET["kind"]} if request.GET.get("kind") in dict(FREE) else {}
     here = places.values_list("path", flat=True)
@@ -98,7 +94,7 @@ def _marks(known: Known) -> dict[str, Any]:
 
 def _shown(request: Request, row: Article, **more: Any) -> HttpResponse:
     """The article's page at the desk, with whichever form the visitor sent."""
-    viewer = _viewer(request)
+    viewer = request.viewer
     known = reading.known(row.place_path)
     publishes = viewer.can(PUBLISH, row.place_path)
     context = {
@@ -127,7 +123,7 @@ def write(request: Request, number: str) -> HttpResponse:
     known = reading.known(row.place_path)
     form = WordsForm(request.POST, names=known, initial={"kind": row.kind})
     if form.is_valid():
-        by, now, based_on = _viewer(request), timezone.now(), form.cleaned_data["based_on"] or 0
+        by, now, based_on = request.viewer, timezone.now(), form.cleaned_data["based_on"] or 0
         with submit(form) as tried:
             writing.save(uuid=row.uuid, said=form.said(), based_on=based_on, by=by, now=now)
             if "send" in request.POST:
@@ -204,7 +200,7 @@ def act(request: Request, number: str, what: str) -> HttpResponse:
     form = made(request.POST)
     with attempt() as tried:
         if form.is_valid():
-            said = do(row, form, _viewer(request), timezone.now())
+            said = do(row, form, request.viewer, timezone.now())
             messages.success(request, said)
             return redirect("press:write", number=number)
     row = found(request, number)
@@ -227,7 +223,7 @@ def correct(request: Request, number: str) -> HttpResponse:
                 said=form.said(),
                 correction=data["correction"],
                 based_on=data["based_on"] or 0,
-                by=_viewer(request),
+                by=request.viewer,
                 now=timezone.now(),
             )
             messages.success(request, _("更正了，读者在文章下面看得到。"), extra_tags=f"draft-correct-{number}")

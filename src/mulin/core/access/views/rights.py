@@ -38,14 +38,10 @@ PRINTING = timedelta(hours=2)  # so long the worker who handed out a copy may pr
 Kind, State = DataRequest.Kind, DataRequest.State
 
 
-def _viewer(request: Request) -> Viewer:
-    return request.viewer
-
-
 @page(verb="people.edit")
 def requests(request: Request) -> HttpResponse:
     """What is asked for, what is open and what is late."""
-    rows = queries.requests(_viewer(request))
+    rows = queries.requests(request.viewer)
     if file := saved(request, "资料申请", lambda: request_table(rows)):
         return file
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
@@ -53,8 +49,8 @@ def requests(request: Request) -> HttpResponse:
 
 
 def _person(request: Request, uuid: UUID) -> Person:
-    person = gate.get(Person.objects.select_related("place", "household"), _viewer(request), "read", uuid=uuid)
-    gate.need(_viewer(request), "people.edit", person)
+    person = gate.get(Person.objects.select_related("place", "household"), request.viewer, "read", uuid=uuid)
+    gate.need(request.viewer, "people.edit", person)
     return person
 
 
@@ -74,7 +70,7 @@ def _forms(person: Person, data: Any = None) -> dict[str, AskForm]:
 @page(verb="people.edit", post=True)
 def rights(request: Request, uuid: UUID) -> HttpResponse:
     """What she asked for so far, and the three things she may ask for."""
-    viewer, person = _viewer(request), _person(request, uuid)
+    viewer, person = request.viewer, _person(request, uuid)
     forms = _forms(person, request.POST if request.method == "POST" else None)
     form = forms.get(request.POST.get("kind", "")) if request.method == "POST" else None
     if form is not None and form.is_valid():
@@ -108,8 +104,8 @@ def _row(request: Request, uuid: UUID) -> DataRequest:
     rows = DataRequest.objects.select_related(
         "thread", "words", "reason", "delegate", "person__place", "person__household"
     )
-    row = gate.get(rows, _viewer(request), "read", uuid=uuid)
-    if not _viewer(request).can("people.edit", row.place_path):
+    row = gate.get(rows, request.viewer, "read", uuid=uuid)
+    if not request.viewer.can("people.edit", row.place_path):
         raise Http404
     return row
 
@@ -127,7 +123,7 @@ def _result(row: DataRequest) -> list[rights_paper.Result]:
 
 
 def _show(request: Request, row: DataRequest, *, status: int = 200, **bound: django_forms.Form) -> HttpResponse:
-    viewer, now = _viewer(request), timezone.now()
+    viewer, now = request.viewer, timezone.now()
     named, wrong = names([row.recorded_by, row.answered_by]), Wrong.of(row)
     is_open = row.state == State.OPEN and row.person is not None
     erasing = is_open and row.kind == Kind.ERASURE
@@ -173,7 +169,7 @@ _AT_ONCE: dict[str, Callable[[DataRequest, Viewer, datetime], str]] = {"give": _
 @page(verb="people.edit", get=False, post=True)
 def answer(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Hand out the copy, do the correction, erase, or say no."""
-    row, viewer, now = _row(request, uuid), _viewer(request), timezone.now()
+    row, viewer, now = _row(request, uuid), request.viewer, timezone.now()
     form: django_forms.Form | None = None
     with press(request):
         if what in _AT_ONCE:
@@ -200,7 +196,7 @@ def answer(request: Request, uuid: UUID, what: str) -> HttpResponse:
 @never_cache
 def copy(request: Request, uuid: UUID, form: str = "html") -> HttpResponse:
     """The copy itself, for two hours, to the worker who hands it out; that it was looked at is written down."""
-    row, viewer, now = _row(request, uuid), _viewer(request), timezone.now()
+    row, viewer, now = _row(request, uuid), request.viewer, timezone.now()
     if row.person is None or not _may_print(row, viewer, now):
         raise Http404
     with look(subjects=[row.person.uuid], field="everything", purpose=row.thread.number, by=viewer, now=now):

@@ -21,16 +21,11 @@ ROWS = 25
 WRONG = 422
 
 
-def viewer_of(request: Request) -> Viewer:
-    """Who looks."""
-    return request.viewer
-
-
 def kept(request: Request, number: str) -> Meeting:
     """The meeting of that number, for who keeps it; 404 for others."""
     rows = Meeting.objects.select_related("thread", "place", "convenor")
-    row = gate.get(rows, viewer_of(request), "read", thread__number=number)
-    gate.need(viewer_of(request), "keep", row)
+    row = gate.get(rows, request.viewer, "read", thread__number=number)
+    gate.need(request.viewer, "keep", row)
     return row
 
 

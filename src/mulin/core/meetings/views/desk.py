@@ -26,7 +26,7 @@ from mulin.core.meetings.rules.limits import notice_binds
 from mulin.core.meetings.rules.validity import late_notice, notice_words
 from mulin.core.meetings.rules.wording import figures, in_short
 from mulin.core.meetings.table import meeting_table
-from mulin.core.meetings.views.asked import ROWS, WRONG, done, kept, near, own_community, viewer_of
+from mulin.core.meetings.views.asked import ROWS, WRONG, done, kept, near, own_community
 from mulin.core.pages import Request, page
 from mulin.core.places import bookings
 from mulin.core.places.models import Kind, Place
@@ -40,7 +40,7 @@ from mulin.core.submit import rebase, status, submit
 @page(verb="meeting.call")
 def meetings(request: Request) -> HttpResponse:
     """The meetings of her places: wanted, called, held."""
-    viewer = viewer_of(request)
+    viewer = request.viewer
     rows = queries.meetings(viewer).filter(viewer.scope("meeting.call"))
     if file := saved(request, "会议", lambda: meeting_table(rows)):
         return file
@@ -51,7 +51,7 @@ def meetings(request: Request) -> HttpResponse:
 @page(verb="meeting.call", post=True)
 def new(request: Request) -> HttpResponse:
     """Begin a meeting that no matter asked for."""
-    viewer, now = viewer_of(request), timezone.now()
+    viewer, now = request.viewer, timezone.now()
     places = Place.objects.filter(viewer.scope("meeting.call", "path"), kind__in=(Kind.STREET, *COMMUNITIES))
     own, way = own_community(viewer), request.GET.get("way", "")
     offered = queries.procedures(local_day(now), own.path if own else "")
@@ -115,7 +115,7 @@ def call(request: Request, number: str) -> HttpResponse:
         with submit(form) as tried:
             if not data.pop("posted", False):
                 _need_time_for_notice(data, state, now)
-            actions.call(number=number, by=viewer_of(request), now=now, **data)
+            actions.call(number=number, by=request.viewer, now=now, **data)
             said = _("定好了。通知可以打印出来贴在墙上。")
             state = queries.state(row)
             if (
@@ -145,7 +145,7 @@ def call(request: Request, number: str) -> HttpResponse:
 
 def _show(request: Request, row: Meeting, status: int = 200, **more: Any) -> HttpResponse:
     """What comes next, and what speaks against it."""
-    viewer, now = viewer_of(request), timezone.now()
+    viewer, now = request.viewer, timezone.now()
     plan = queries.plan(row, now=now)
     faces = queries.threads([item.about for item in plan.state.items.values()], viewer)
     context = {
@@ -187,7 +187,7 @@ def _act(
     row = kept(request, number)
     if form.is_valid():
         with submit(form):
-            act(form.cleaned_data, viewer_of(request), timezone.now())
+            act(form.cleaned_data, request.viewer, timezone.now())
             messages.success(request, said)
             return redirect("meetings:keep", number)
     return _show(request, row, WRONG, **{name: form})

@@ -25,7 +25,7 @@ from mulin.core.meetings.queries.identity import pasted
 from mulin.core.meetings.queries.preparing import last_roll
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.table import roll_table
-from mulin.core.meetings.views.asked import ROWS, done, kept, near, viewer_of
+from mulin.core.meetings.views.asked import ROWS, done, kept, near
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day
 from mulin.core.saving import saved
@@ -55,7 +55,7 @@ def _entitled(
 @page(verb="meeting.call", post=True)
 def roll(request: Request, number: str) -> HttpResponse:
     """The list of those entitled, or of the representatives; found by name or door, pasted, or a whole group."""
-    row, by, now = kept(request, number), viewer_of(request), timezone.now()
+    row, by, now = kept(request, number), request.viewer, timezone.now()
     state, words = queries.state(row), request.GET.get("q", "")[:120]
     if file := saved(request, "应到名单", lambda: roll_table(queries.roll(row, by))):
         return file
@@ -92,7 +92,7 @@ def strike_off(request: Request, number: str, listed: UUID) -> HttpResponse:
     """Take somebody off the list."""
     kept(request, number)
     with press(request, messages.WARNING):
-        actions.strike_off(number=number, listed=listed, by=viewer_of(request), now=timezone.now())
+        actions.strike_off(number=number, listed=listed, by=request.viewer, now=timezone.now())
     return redirect("meetings:roll", number)
 
 
@@ -100,7 +100,7 @@ def strike_off(request: Request, number: str, listed: UUID) -> HttpResponse:
 def publish_name(request: Request, number: str, listed: UUID) -> HttpResponse:
     """Her name is read by everybody, or no more."""
     named = request.POST.get("named") == "yes"
-    actions.publish_name(number=number, listed=listed, named=named, by=viewer_of(request), now=timezone.now())
+    actions.publish_name(number=number, listed=listed, named=named, by=request.viewer, now=timezone.now())
     return redirect("meetings:roll", number)
 
 
@@ -131,7 +131,7 @@ def _invite_form(row: Meeting, now: datetime, data: Any = None) -> InviteForm:
 @page(verb="meeting.call", post=True)
 def invitations(request: Request, number: str) -> HttpResponse:
     """Those with power who are asked to come, and what they answered; everybody reads it."""
-    row, by, now = kept(request, number), viewer_of(request), timezone.now()
+    row, by, now = kept(request, number), request.viewer, timezone.now()
     form = _invite_form(row, now, request.POST or None)
     if done(form, lambda data: actions.invite(number=number, by=by, now=now, **data)):
         messages.success(request, _("记下了。请的人和来没来，大家都看得到。"))
@@ -142,7 +142,7 @@ def invitations(request: Request, number: str) -> HttpResponse:
 @page(verb="meeting.call", get=False, post=True)
 def answer(request: Request, number: str, invited: UUID) -> HttpResponse:
     """Write down what was answered."""
-    row, by, now = kept(request, number), viewer_of(request), timezone.now()
+    row, by, now = kept(request, number), request.viewer, timezone.now()
     one = row.invitations.filter(uuid=invited).first()
     if one is None:
         raise Http404
@@ -156,7 +156,7 @@ def answer(request: Request, number: str, invited: UUID) -> HttpResponse:
 @page(verb="meeting.call", post=True)
 def posted(request: Request, number: str) -> HttpResponse:
     """The notice hangs: since when, where, and the photo that shows it."""
-    row, by, now = kept(request, number), viewer_of(request), timezone.now()
+    row, by, now = kept(request, number), request.viewer, timezone.now()
     form = PostedForm(request.POST or None, request.FILES or None, initial={"posted_at": now})
 
     def act(data: dict[str, Any]) -> None:
@@ -181,7 +181,7 @@ def posted(request: Request, number: str) -> HttpResponse:
 @page(verb="meeting.call", post=True)
 def material(request: Request, number: str, order: int) -> HttpResponse:
     """What there is to read on an item before the meeting."""
-    row, by, now = kept(request, number), viewer_of(request), timezone.now()
+    row, by, now = kept(request, number), request.viewer, timezone.now()
     state = queries.state(row)
     if order not in state.items:
         raise Http404
@@ -210,7 +210,7 @@ def material(request: Request, number: str, order: int) -> HttpResponse:
 @page(verb="meeting.call", post=True)
 def correct_item(request: Request, number: str, order: int) -> HttpResponse:
     """Change an agenda item, or take it off the agenda."""
-    row, by, now = kept(request, number), viewer_of(request), timezone.now()
+    row, by, now = kept(request, number), request.viewer, timezone.now()
     state, striking = queries.state(row), "reason" in request.POST
     item = state.items.get(order)
     if item is None:

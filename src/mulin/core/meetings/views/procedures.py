@@ -20,7 +20,7 @@ from mulin.core.meetings.forms.procedures import ProcedureForm
 from mulin.core.meetings.models import LocalFigures, Meeting
 from mulin.core.meetings.queries.procedures import courses, history, newest_local, of_app
 from mulin.core.meetings.rules.wording import in_short
-from mulin.core.meetings.views.asked import done, own_community, viewer_of
+from mulin.core.meetings.views.asked import done, own_community
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Place
 from mulin.core.places.permission import need_at
@@ -32,7 +32,7 @@ from mulin.core.submit import status
 
 def _community(request: Request) -> Place | None:
     """The community that is asked for, else a secretary's own; None stands for the whole sub-district."""
-    viewer = viewer_of(request)
+    viewer = request.viewer
     if "place" in request.GET:
         code = request.GET["place"].replace("\x00", "")
         return gate.get(communities(), viewer, "read", code=code) if code else None
@@ -70,7 +70,7 @@ def _differing(code: str, today: date) -> list[Place]:
 @page(everybody=True)
 def procedure(request: Request, code: str) -> HttpResponse:
     """One procedure: every figure, where it comes from, and which versions there were."""
-    viewer, today, kind = viewer_of(request), local_day(timezone.now()), kinds.of(code)
+    viewer, today, kind = request.viewer, local_day(timezone.now()), kinds.of(code)
     meeting, version = None, request.GET.get("version")
     if number := request.GET.get("meeting", "").replace("\x00", ""):
         following = Meeting.objects.filter(procedure__startswith=f"{code}@").select_related("thread", "place")
@@ -105,7 +105,7 @@ def procedure(request: Request, code: str) -> HttpResponse:
 
 
 def _change(request: Request, one: Any, place: Place | None) -> HttpResponse:
-    now, by, kept = timezone.now(), viewer_of(request), kinds.of(one.code).kept
+    now, by, kept = timezone.now(), request.viewer, kinds.of(one.code).kept
     form = ProcedureForm(request.POST or None, procedure=one, initial={"starts_on": max(one.starts_on, local_day(now))})
     back = reverse("meetings:procedure", args=[one.code]) + (f"?place={place.code}" if place else "")
 
@@ -131,8 +131,8 @@ def change(request: Request, code: str) -> HttpResponse:
 @page(verb="meeting.call", post=True)
 def differ(request: Request, code: str, community: str) -> HttpResponse:
     """Other figures for one community from a day on."""
-    place = gate.get(communities(), viewer_of(request), "read", code=community)
-    need_at(viewer_of(request), kinds.of(code).verb, place.path)
+    place = gate.get(communities(), request.viewer, "read", code=community)
+    need_at(request.viewer, kinds.of(code).verb, place.path)
     if _versions(code, None)[0].held_in not in ("", place.kind):
         raise Http404
     return _change(request, newest_local(code, place.path, local_day(timezone.now())), place)
