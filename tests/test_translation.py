@@ -7,7 +7,11 @@ import re
 import struct
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
+import pytest
+
+Nodes = list[tuple[Path, list[Any]]]
 ROOT = Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "src/mulin/locale/en/LC_MESSAGES"
 HAN = re.compile(r"[\u3400-\u9fff]")
@@ -39,17 +43,24 @@ def catalogue() -> dict[str, str]:
     return found
 
 
-def written_in_python() -> Iterator[tuple[str, str]]:
+@pytest.fixture(scope="module")
+def nodes() -> Nodes:
+    """Each module that holds Chinese, migrations aside, with its calls, strings and bare expressions."""
+    wanted = (ast.Call, ast.Constant, ast.Expr)
+    return [
+        (path.relative_to(ROOT), [node for node in ast.walk(ast.parse(text)) if isinstance(node, wanted)])
+        for path in (ROOT / "src/mulin").rglob("*.py")
+        if path.parent.name != "migrations" and not (text := path.read_text("utf-8")).isascii()
+    ]
+
+
+def written_in_python(nodes: Nodes) -> Iterator[tuple[str, str]]:
     """Where a text stands, and the text: whatever is no docstring and no pattern, choices of models among it."""
-    for path in (ROOT / "src/mulin").rglob("*.py"):
-        if path.parent.name == "migrations":  # what was written once
-            continue
-        tree = ast.parse(path.read_text("utf-8"))
-        said = [node.value for node in ast.walk(tree) if isinstance(node, ast.Expr)]
-        told = {id(node) for node in said if isinstance(node, ast.Constant)}
-        for node in ast.walk(tree):
+    for path, found in nodes:
+        told = {id(node.value) for node in found if isinstance(node, ast.Expr)}
+        for node in found:
             if isinstance(node, ast.Constant) and isinstance(node.value, str) and id(node) not in told:
-                yield f"{path.relative_to(ROOT)}:{node.lineno}", node.value
+                yield f"{path}:{node.lineno}", node.value
 
 
 def written_in_files() -> Iterator[tuple[str, str]]:
@@ -64,10 +75,10 @@ PAIR = r'^(?:msgctxt "(?P<context>.+)"\n)?msgid "(?P<id>.+)"\nmsgstr "(?P<englis
 KNOWN = catalogue()
 
 
-def said_in_python() -> set[str]:
+def said_in_python(nodes: Nodes) -> set[str]:
     found = set()
-    for path in (ROOT / "src/mulin").rglob("*.py"):
-        for node in ast.walk(ast.parse(path.read_text("utf-8"))):
+    for _path, among in nodes:
+        for node in among:
             if not isinstance(node, ast.Call) or not node.args:
                 continue
             name = getattr(node.func, "id", getattr(node.func, "attr", ""))
@@ -88,8 +99,8 @@ def said_in_templates() -> set[str]:
     return {text for text in found if HAN.search(text)}
 
 
-def test_every_text_has_its_english() -> None:
-    said = {text for text in said_in_python() | said_in_templates() if HAN.search(text)}
+def test_every_text_has_its_english(nodes: Nodes) -> None:
+    said = {text for text in said_in_python(nodes) | said_in_templates() if HAN.search(text)}
     assert len(said) > 800
     assert sorted(said - KNOWN.keys()) == []
 
@@ -102,10 +113,10 @@ def test_english_is_english_and_keeps_its_blanks() -> None:
             assert sorted(set(BLANKS.findall(text))) == sorted(set(BLANKS.findall(english))), text
 
 
-def test_marks_are_full_width_between_chinese_signs_and_never_so_in_english() -> None:
+def test_marks_are_full_width_between_chinese_signs_and_never_so_in_english(nodes: Nodes) -> None:
     found = [
         f"{where} {text}"
-        for where, text in [*written_in_python(), *written_in_files(), *(("msgid", text) for text in KNOWN)]
+        for where, text in [*written_in_python(nodes), *written_in_files(), *(("msgid", text) for text in KNOWN)]
         if HALF_WIDTH.search(text) and not PATTERN.search(text) and text not in WRITTEN_SO
     ]
     assert found == []

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import date, timedelta
 
-import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
@@ -38,19 +37,18 @@ def fill(world: World, count: int) -> None:
         entries.draw(uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=now)
 
 
-@pytest.mark.parametrize("path", ["", "?q=灯不亮", "?page=2", "?year=2026", "due/", "about/"])
-def test_a_page_asks_the_database_as_often_for_sixty_entries_as_for_five(world: World, path: str) -> None:
+def test_a_page_asks_the_database_as_often_for_sixty_entries_as_for_five(world: World) -> None:
     page = signed_in("gh-worker", "worker", world.gh)
-    there = f"/desk/diary/{path}" + (f"{world.wang.uuid}/" if path == "about/" else "")
-    asked = []
+    most = dict.fromkeys(["", "?q=灯不亮", "?page=2", "?year=2026", "due/"], MOST)
+    most[f"about/{world.wang.uuid}/"] = MOST + 5  # a namesake is looked for, and the look is written down
+    first: dict[str, int] = {}
     for more in (5, 55):
         fill(world, more)
-        page.get(there)
-        with CaptureQueriesContext(connection) as seen:
-            assert page.get(there).status_code == 200
-        asked.append(len(seen))
-    most = MOST + 5 * (path == "about/")  # a namesake is looked for, and the look is written down
-    assert asked[0] == asked[1] <= most, "\n".join(query["sql"][:160] for query in seen)
+        for path, limit in most.items():
+            page.get(f"/desk/diary/{path}")
+            with CaptureQueriesContext(connection) as seen:
+                assert page.get(f"/desk/diary/{path}").status_code == 200
+            assert first.setdefault(path, len(seen)) == len(seen) <= limit, path
 
 
 def test_what_is_due_is_cut_into_pages_by_the_database(world: World) -> None:

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
+from scipy import sparse
 from scipy.optimize import Bounds, LinearConstraint, milp
 
 from mulin.engines import siting
@@ -32,26 +33,20 @@ def test_the_plan_is_the_best_of_all_plans(seed, kernel):
 def test_larger_plans_agree_with_highs(n, p):
     cost = street_matrix(n + p, n)
     plan = siting.p_median(cost, p)
-    rows = np.zeros((n + 1, n * n + n))
-    for i in range(n):
-        rows[i, i * n : (i + 1) * n] = 1
-    rows[n, n * n :] = 1
-    link = np.zeros((n, n * n + n))
-    for j in range(n):
-        link[j, np.arange(n) * n + j] = 1
-        link[j, n * n + j] = -n
+    each, row = sparse.eye(n), np.ones((1, n))
+    served_once = sparse.block_diag([sparse.kron(each, row), row])  # and p sites are open
+    only_if_open = sparse.hstack([sparse.eye(n * n), -sparse.kron(row.T, each)])
     answer = milp(
         np.concatenate([cost.ravel(), np.zeros(n)]).astype(float),
         constraints=[
-            LinearConstraint(rows, np.append(np.ones(n), p), np.append(np.ones(n), p)),
-            LinearConstraint(link, -np.inf, 0),
+            LinearConstraint(served_once, np.append(np.ones(n), p), np.append(np.ones(n), p)),
+            LinearConstraint(only_if_open, -np.inf, 0),
         ],
         integrality=np.concatenate([np.zeros(n * n), np.ones(n)]),
         bounds=Bounds(0, 1),
-        options={"time_limit": 8},
+        options={"mip_rel_gap": 0},
     )
-    assert answer.mip_dual_bound <= plan.value + 1e-6
-    assert plan.value <= round(answer.fun)
+    assert plan.value == round(answer.fun)
     assert plan.proven
     assert siting.verify(cost, p, plan)
 
