@@ -27,6 +27,7 @@ RULES = (
     "tests/project/imports/test_thousands",
     "tests/project/test_import_messages",
 )
+PAGES = ("_pages.py", "_desk.py")  # on PostgreSQL the walks of tests/trust open these pages and send their forms
 
 
 @pytest.fixture(scope="session")
@@ -131,11 +132,12 @@ def pytest_collection_finish() -> None:
 
 
 def _only_rules(item: pytest.Item, safeguards: str) -> bool:
-    """Whether it tests an app's rules, and no lock, random life or safeguard."""
+    """Whether it tests an app's rules or core's pages, and no lock, random life or safeguard."""
     name, database = item.nodeid.partition("[")[0], item.get_closest_marker("django_db")
     locks = (database and database.kwargs.get("transaction")) or "transactional_db" in getattr(item, "fixturenames", ())
     both = locks or item.get_closest_marker("postgresql") or "random_life" in name or f"`{name}`" in safeguards
-    return name.startswith(RULES) and not both
+    pages = name.startswith("tests/core/") and item.path.name.endswith(PAGES)
+    return (name.startswith(RULES) or pages) and not both
 
 
 @pytest.hookimpl(tryfirst=True)  # before -m looks at the marks

@@ -11,6 +11,11 @@ from psycopg import sql
 
 from mulin.core.records import appendonly
 
+EVER_WRITTEN = """
+    SELECT relname FROM pg_class WHERE relkind = 'r' AND relnamespace = to_regnamespace(current_schema())
+    AND relname <> 'django_migrations' AND pg_relation_size(oid) > 0
+"""
+
 
 class _Pages:
     """SQLite: every page of the file, also what no model knows."""
@@ -44,7 +49,8 @@ class _Rows:
             appendonly.install()
 
     def _with_rows(self) -> list[str]:
-        names = [name for name in connection.introspection.table_names() if name != "django_migrations"]
+        with self._cursor() as cursor:  # planning a look at all tables costs more than the rest of a restore
+            names = [row[0] for row in cursor.execute(EVER_WRITTEN)]
         asked = sql.SQL(" UNION ALL ").join(
             sql.SQL("SELECT {} WHERE EXISTS (SELECT FROM {})").format(sql.Literal(name), sql.Identifier(name))
             for name in names

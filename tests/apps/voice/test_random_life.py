@@ -326,6 +326,7 @@ def live(seed: int, steps: int) -> tuple[Street, Days, People]:
     return street, days, people
 
 
+@pytest.mark.sqlite_first
 @pytest.mark.django_db
 def test_whatever_is_tried_the_register_and_the_tables_agree() -> None:
     street, days, people = live(20261124, STEPS)
@@ -333,6 +334,13 @@ def test_whatever_is_tried_the_register_and_the_tables_agree() -> None:
     assert never == [], "moves that never succeeded are not tested"
     assert days.later, "no later day was ever agreed to"
     assert min(people.met[what] for what in ("same", "gone", "judge", "follow", "said")), people.met
+
+
+@pytest.mark.postgresql
+@pytest.mark.django_db
+def test_a_short_life_on_postgresql() -> None:
+    street, _days, _people = live(20261124, STEPS // 5)
+    assert sum(map(bool, street.done.values())) > len(street.tried) * 3 // 4
 
 
 @pytest.mark.soak

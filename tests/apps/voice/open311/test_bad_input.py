@@ -30,6 +30,7 @@ BOMB = (
 )
 
 
+@pytest.mark.sqlite_first
 @pytest.mark.parametrize(
     ("fields", "status", "about"),
     [
@@ -140,6 +141,7 @@ def test_a_broken_accept_gets_xml(client_of: Make, accept: str, kind: str) -> No
     assert client_of().bare("services", accept).kind == f"{kind}; charset=utf-8"
 
 
+@pytest.mark.once
 @pytest.mark.parametrize(
     ("body", "kind"),
     [
