@@ -158,3 +158,9 @@ class TokenField(forms.CharField):
 
     def __init__(self, *, max_length: int = 80, **kwargs: Any) -> None:
         super().__init__(max_length=max_length, initial=lambda: uuid.uuid4().hex, **kwargs)
+
+
+class TokenForm(forms.Form):
+    """A form that is done once: its token goes into the action's transaction."""
+
+    key = TokenField(required=False)

@@ -9,10 +9,10 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.diary.models import Way
-from mulin.apps.voice.forms.fields import TokenForm, WhereField, WordsField
+from mulin.apps.voice.forms.fields import WhereField, WordsField
 from mulin.apps.voice.models import Kind
 from mulin.core.access.models import Login
-from mulin.core.fields import DayField, MomentField
+from mulin.core.fields import DayField, MomentField, TokenForm
 from mulin.core.places.models import Place
 
 

@@ -10,8 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.governance.models import Demand
 from mulin.apps.governance.rules import GRADES
-from mulin.core.fields import DayField, WholeField
-from mulin.core.meetings.forms import OnceForm
+from mulin.core.fields import DayField, TokenForm, WholeField
 from mulin.core.meetings.models import Listed
 from mulin.core.meetings.rules.powers import SUBJECTS, delegable
 from mulin.core.places.models import Kind, Place
@@ -40,7 +39,7 @@ class WhoForm(forms.Form):
     who = forms.CharField(label=_("姓名、门牌或卡号"), max_length=120)
 
 
-class DemandForm(SignForm, OnceForm):
+class DemandForm(SignForm, TokenForm):
     """A new demand; a worker also says whose it is."""
 
     who = forms.CharField(label=_("谁发起的"), max_length=120, help_text=_("姓名、门牌或卡号"))
@@ -69,7 +68,7 @@ class ReasonForm(forms.Form):
     reason = forms.CharField(label=_("理由（公开）"), max_length=200)
 
 
-class MandateForm(OnceForm):
+class MandateForm(TokenForm):
     """What the assembly left to the representatives."""
 
     record = forms.CharField(
@@ -89,7 +88,7 @@ class MandateForm(OnceForm):
         )
 
 
-class SubjectForm(OnceForm):
+class SubjectForm(TokenForm):
     """What an agenda item is about."""
 
     subject = forms.ChoiceField(label=_("是哪一类事"), choices=list(SUBJECTS.items()), widget=forms.RadioSelect)
@@ -104,7 +103,7 @@ class SubjectForm(OnceForm):
         return data
 
 
-class VotesForm(OnceForm):
+class VotesForm(TokenForm):
     """Three counts for each member of the committee."""
 
     confirmed = forms.BooleanField(label=_("票数核对无误"), required=False, widget=forms.HiddenInput)

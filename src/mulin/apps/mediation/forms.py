@@ -10,8 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.actions import LONGEST
 from mulin.apps.mediation.rules import ANSWERS
-from mulin.core.fields import DayField, WholeField
-from mulin.core.meetings.forms import OnceForm
+from mulin.core.fields import DayField, TokenForm, WholeField
 from mulin.core.places.models import Place
 
 WHO = _("姓名、门牌或卡号；单位和外面的人，在名字后面写“不在册”")
@@ -27,7 +26,7 @@ def _parties(label: Any) -> forms.Field:
     return forms.TypedMultipleChoiceField(label=label, coerce=int, widget=forms.CheckboxSelectMultiple)
 
 
-class CaseForm(OnceForm):
+class CaseForm(TokenForm):
     """A new dispute."""
 
     first = forms.CharField(label=_("一方当事人"), max_length=120, help_text=WHO)
@@ -46,7 +45,7 @@ class CaseForm(OnceForm):
         )
 
 
-class StepForm(OnceForm):
+class StepForm(TokenForm):
     """A step of a case, with its parties to choose from."""
 
     def __init__(self, *args: Any, parties: list[tuple[int, str]], **kwargs: Any) -> None:

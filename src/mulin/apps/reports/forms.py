@@ -9,8 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reports.actions.brief import Asking
 from mulin.apps.reports.rules.brief import LONGEST_ANSWER, LONGEST_ASK
-from mulin.apps.voice.forms.fields import TokenForm
-from mulin.core.fields import DayField
+from mulin.core.fields import DayField, TokenForm
 from mulin.core.places.models import Place
 
 

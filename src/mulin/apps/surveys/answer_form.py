@@ -16,7 +16,8 @@ from mulin.apps.surveys.models import Counting, Survey, SurveyAnswer
 from mulin.apps.surveys.rules import agreeing
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
-from mulin.apps.voice.forms.fields import NameField, TokenForm, WordsField
+from mulin.apps.voice.forms.fields import NameField, WordsField
+from mulin.core.fields import TokenForm
 from mulin.core.submit import submit
 
 RANKED = 5  # places one is asked for on a screen, however many options there are

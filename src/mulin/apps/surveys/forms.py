@@ -15,9 +15,8 @@ from mulin.apps.surveys.models import Counting
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules import spending
 from mulin.apps.surveys.rules.questions import Question
-from mulin.apps.voice.forms.fields import TokenForm
 from mulin.core import costs
-from mulin.core.fields import DayField, WholeField, WholeInput
+from mulin.core.fields import DayField, TokenForm, WholeField, WholeInput
 from mulin.core.places.models import Place
 from mulin.core.refusals import need
 

@@ -11,9 +11,8 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Opinion
-from mulin.core.fields import DayField, MomentField
+from mulin.core.fields import DayField, MomentField, TokenForm
 from mulin.core.groups.models import Group
-from mulin.core.meetings.forms import OnceForm
 from mulin.core.meetings.models import Attendance
 
 MOST_YUAN = 10**9
@@ -28,7 +27,7 @@ def offer(form: forms.Form, name: str, choices: Choices) -> None:
     field.choices = choices
 
 
-class ResolveForm(OnceForm):
+class ResolveForm(TokenForm):
     """Which motion becomes a resolution, and what it settles besides the matter its item is about."""
 
     motion = forms.ChoiceField(label=_("哪一项动议"))
@@ -48,7 +47,7 @@ class ResolveForm(OnceForm):
         return str(self.cleaned_data["matters"]).replace("，", " ").replace("、", " ").replace(",", " ").split()
 
 
-class DutyForm(OnceForm):
+class DutyForm(TokenForm):
     """Who does what by when, and what it may cost."""
 
     what = forms.CharField(label=_("办什么"), max_length=300)
@@ -75,7 +74,7 @@ class DutyForm(OnceForm):
         return int((self.cleaned_data["budget"] or Decimal(0)) * 100)
 
 
-class StrikeForm(OnceForm):
+class StrikeForm(TokenForm):
     """Which duty was written down wrongly."""
 
     duty = forms.TypedChoiceField(label=_("哪一项"), coerce=UUID, widget=forms.RadioSelect)
@@ -85,7 +84,7 @@ class StrikeForm(OnceForm):
         offer(self, "duty", duties)
 
 
-class PostForm(OnceForm):
+class PostForm(TokenForm):
     """Where the resolution hangs, and since when."""
 
     where = forms.CharField(label=_("贴在哪里"), max_length=200, help_text=_("例如：居委会门口公开栏、3 幢楼下"))
@@ -95,7 +94,7 @@ class PostForm(OnceForm):
     )
 
 
-class DoneForm(OnceForm):
+class DoneForm(TokenForm):
     """How a duty that belongs to no matter was done."""
 
     duty = forms.ChoiceField(label=_("哪一项"))
@@ -106,13 +105,13 @@ class DoneForm(OnceForm):
         offer(self, "duty", duties)
 
 
-class ReportForm(OnceForm):
+class ReportForm(TokenForm):
     """The same, on the page of one duty."""
 
     text = forms.CharField(label=_("办得怎么样（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
 
 
-class RevokeForm(OnceForm):
+class RevokeForm(TokenForm):
     """Why a resolution is taken back."""
 
     reason = forms.CharField(
@@ -120,11 +119,11 @@ class RevokeForm(OnceForm):
     )
 
 
-class PlainForm(OnceForm):
+class PlainForm(TokenForm):
     """A button is enough."""
 
 
-class AnswerForm(OnceForm):
+class AnswerForm(TokenForm):
     """What is done with an opinion, always with a reason."""
 
     answer = forms.ChoiceField(label=_("怎么处理"), choices=Opinion.Answer.choices, widget=forms.RadioSelect)
@@ -136,7 +135,7 @@ class AnswerForm(OnceForm):
     )
 
 
-class SeatsForm(OnceForm):
+class SeatsForm(TokenForm):
     """A form about those who were there."""
 
     def __init__(self, *args: Any, seats: Sequence[Attendance], **kwargs: Any) -> None:
@@ -161,7 +160,7 @@ class ConfirmForm(SeatsForm):
     refused = forms.MultipleChoiceField(label=_("不肯签的"), required=False, widget=forms.CheckboxSelectMultiple)
 
 
-class AnnotateForm(OnceForm):
+class AnnotateForm(TokenForm):
     """What is added to confirmed minutes."""
 
     text = forms.CharField(
@@ -172,7 +171,7 @@ class AnnotateForm(OnceForm):
     )
 
 
-class CarryForm(OnceForm):
+class CarryForm(TokenForm):
     """The next meeting about the same matters."""
 
     procedure = forms.ChoiceField(label=_("接着开什么会"))

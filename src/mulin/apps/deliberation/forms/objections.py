@@ -9,12 +9,12 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.forms.after import Choices, offer
 from mulin.apps.deliberation.models import ResolutionObjection
-from mulin.core.meetings.forms import OnceForm
+from mulin.core.fields import TokenForm
 
 Channel, Answer = ResolutionObjection.Channel, ResolutionObjection.Answer
 
 
-class OwnObjectionForm(OnceForm):
+class OwnObjectionForm(TokenForm):
     """Of somebody who came in with her card."""
 
     text = forms.CharField(
@@ -52,7 +52,7 @@ class CounterObjectionForm(VisitorObjectionForm):
     field_order = ("text", "channel", "who")
 
 
-class ObjectionAnswerForm(OnceForm):
+class ObjectionAnswerForm(TokenForm):
     """One answer to one objection, or to several that say the same."""
 
     orders = forms.TypedMultipleChoiceField(

@@ -13,9 +13,8 @@ from mulin.apps.election.forms.step import StepForm
 from mulin.apps.election.queries import count, plan
 from mulin.apps.election.queries.file import UNKNOWN
 from mulin.apps.election.rules.usual import TITLES
-from mulin.core.fields import DayField, MomentField, WholeField
+from mulin.core.fields import DayField, MomentField, TokenForm, WholeField
 from mulin.core.groups.models import Group
-from mulin.core.meetings.forms import OnceForm
 
 
 def _room() -> forms.Field:
@@ -26,7 +25,7 @@ def _where() -> forms.Field:
     return forms.CharField(label=_("贴在哪里"), max_length=200)
 
 
-class ElectionForm(OnceForm):
+class ElectionForm(TokenForm):
     """A new election."""
 
     group = forms.ModelChoiceField(

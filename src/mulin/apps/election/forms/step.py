@@ -10,8 +10,8 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.actions.holding import Who
 from mulin.apps.election.queries.file import File
 from mulin.core.access import person_lookup
+from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.meetings.forms import OnceForm
 from mulin.core.meetings.queries.identity import UNREGISTERED
 
 WHO = _("姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”")
@@ -28,7 +28,7 @@ def yes_or_no(label: Any, yes: Any, no: Any) -> forms.Field:
     return forms.TypedChoiceField(label=label, choices=choices, coerce="yes".__eq__, widget=forms.RadioSelect)
 
 
-class StepForm(OnceForm):
+class StepForm(TokenForm):
     """One step of an election. `people` are the fields that name somebody."""
 
     people: tuple[str, ...] = ()

@@ -8,7 +8,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.points import read_points
-from mulin.core.fields import DayField, TokenField, WholeField, validating
+from mulin.core.fields import DayField, TokenForm, WholeField, validating
 from mulin.core.people.forms import PhoneField
 from mulin.core.places.models import Place, StepFree
 from mulin.core.places.opening_hours_parser import kept
@@ -45,13 +45,7 @@ class PointsField(forms.CharField):
         return points
 
 
-class OnceForm(forms.Form):
-    """A form that is done once."""
-
-    key = TokenField(required=False)
-
-
-class PlacedForm(OnceForm):
+class PlacedForm(TokenForm):
     """Something on the map of a community."""
 
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -102,7 +96,7 @@ class MarkForm(PlacedForm):
     field_order = ["name", "hours", "steps", "community", "source", "ends_on", "points"]
 
 
-class ErrandForm(OnceForm):
+class ErrandForm(TokenForm):
     """Something to have done there."""
 
     name = forms.CharField(label=_("可以办什么"), max_length=80, help_text=_("比如：办老年卡"))

@@ -8,19 +8,18 @@ from django import forms
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.nearby.forms.desk import OnceForm
 from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.apps.nearby.rules.points import read_points
 from mulin.apps.nearby.rules.rooms import LEAST_M2, MAY, MOST_M2, MOST_PEOPLE, ROOMS, WISHES, Centre
 from mulin.apps.nearby.rules.siting import AIMS, MOST_NEW, STEPS, WHO, Question
-from mulin.core.fields import WholeField, validating
+from mulin.core.fields import TokenForm, WholeField, validating
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from mulin.core.records import numbering
 from mulin.core.records.days import local_day
 
 
-class StudyForm(OnceForm):
+class StudyForm(TokenForm):
     """What, how many, for whom, and what counts as good."""
 
     need = forms.ChoiceField(label=_("要放什么"))
@@ -58,7 +57,7 @@ class StudyForm(OnceForm):
         return Question(said["need"], said["count"], said["who"], said["pace"], said["aim"], only=said["points"])
 
 
-class CentreForm(OnceForm):
+class CentreForm(TokenForm):
     """A centre: how large, for whom, where, and what residents want in it."""
 
     area_m2 = WholeField(
@@ -126,7 +125,7 @@ class TakeForm(forms.Form):
             return numbering.parse(self.cleaned_data["number"])
 
 
-class AgendaForm(OnceForm):
+class AgendaForm(TokenForm):
     """The meeting that shall talk about it."""
 
     meeting = forms.ChoiceField(label=_("放到哪个会上谈"))
@@ -139,7 +138,7 @@ class AgendaForm(OnceForm):
         self.fields["meeting"].choices = known  # type: ignore[attr-defined]
 
 
-class ChangeForm(OnceForm):
+class ChangeForm(TokenForm):
     """The same question with one more condition."""
 
     site = forms.RegexField(r"[\w./-]+|-?\d+,-?\d+", max_length=120, widget=forms.HiddenInput)  # or what moves away

@@ -24,10 +24,9 @@ from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.table import door_table
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.forms.fields import TokenForm
 from mulin.core import gate
 from mulin.core.csv_export import as_csv
-from mulin.core.fields import DayField, WholeField
+from mulin.core.fields import DayField, TokenForm, WholeField
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Place

@@ -29,8 +29,8 @@ from mulin.apps.surveys.queries.results import page_of
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import K
 from mulin.apps.surveys.table import survey_table
-from mulin.apps.voice.forms import TokenForm
 from mulin.core import gate
+from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.language import short_day
 from mulin.core.pages import Request, page

@@ -18,12 +18,13 @@ from mulin.apps.voice.actions.mistaken import retype
 from mulin.apps.voice.actions.slips import Slip
 from mulin.apps.voice.actions.whereabouts import written
 from mulin.apps.voice.desk.who_spoke import Unclear, who_spoke
-from mulin.apps.voice.forms import LineForm, TokenForm
+from mulin.apps.voice.forms import LineForm
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.paper import slip_link, slips_pdf
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.alike import READ, alike
 from mulin.apps.voice.queries.sheets import door_of, round_of, subjects
+from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.actions import door

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import judging, own, sheets
 from mulin.apps.voice.desk.intake import own_communities, save
 from mulin.apps.voice.desk.who_spoke import Unclear
-from mulin.apps.voice.forms import CodeForm, JudgeSheetForm, OwnSheetForm, PrintForm, SaySheetForm, TokenForm
+from mulin.apps.voice.forms import CodeForm, JudgeSheetForm, OwnSheetForm, PrintForm, SaySheetForm
 from mulin.apps.voice.models import Evaluation, Sheet, Voice
 from mulin.apps.voice.paper import carried_pdf, no_font, sheets_pdf
 from mulin.apps.voice.queries import sheets as queries
@@ -27,6 +27,7 @@ from mulin.apps.voice.queries.matters import (
 )
 from mulin.apps.voice.queries.voices import without_slip
 from mulin.core import gate
+from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import community_path

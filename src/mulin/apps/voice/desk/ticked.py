@@ -24,7 +24,7 @@ from mulin.apps.voice.actions import answering, intake, joining
 from mulin.apps.voice.actions import matters as matter_actions
 from mulin.apps.voice.actions.many import for_each
 from mulin.apps.voice.desk import sentences
-from mulin.apps.voice.forms import TokenForm, WordsForm
+from mulin.apps.voice.forms import WordsForm
 from mulin.apps.voice.forms.ticked import AskAllForm, IntoForm, MergeAllForm
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import voices
@@ -32,6 +32,7 @@ from mulin.apps.voice.queries.matters import Filters, last_day, matters
 from mulin.apps.voice.queries.step import step
 from mulin.apps.voice.table import matter_table, waiting_table
 from mulin.core import gate
+from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.language import in_english
 from mulin.core.pages import Request

@@ -13,10 +13,9 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.actions import urging
-from mulin.apps.voice.forms import TokenForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import LIVE
-from mulin.core.fields import DayField
+from mulin.core.fields import DayField, TokenForm
 from mulin.core.gate import Viewer
 
 Form = Callable[[Matter, QueryDict | None, Any], forms.Form]

@@ -20,7 +20,7 @@ from mulin.apps.voice.actions import matters as matter_actions
 from mulin.apps.voice.desk import relaying, sentences, ticked
 from mulin.apps.voice.desk.acts import ACTS, Act, acts_for, read_already
 from mulin.apps.voice.desk.exporting import matters_saved
-from mulin.apps.voice.forms import ElsewhereForm, LinkForm, LocateForm, OpenForm, TokenForm, WordsForm, apart
+from mulin.apps.voice.forms import ElsewhereForm, LinkForm, LocateForm, OpenForm, WordsForm, apart
 from mulin.apps.voice.matter_body import body
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import categories, classes, paging, routes, voices
@@ -42,6 +42,7 @@ from mulin.apps.voice.rules import words
 from mulin.apps.voice.table import waiting_table
 from mulin.apps.voice.views.threads import filters_of
 from mulin.core import gate
+from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import units_for
 from mulin.core.pages import Request, page

@@ -1,6 +1,6 @@
 """What is typed in `voice`, and what is wrong with it in plain words."""
 
-from mulin.apps.voice.forms.fields import ManyFilesInput, PhotosField, TokenForm, UnitField, apart
+from mulin.apps.voice.forms.fields import ManyFilesInput, PhotosField, UnitField, apart
 from mulin.apps.voice.forms.judging import JudgeForHerForm, JudgeForm
 from mulin.apps.voice.forms.sheets import (
     CodeForm,
@@ -78,7 +78,6 @@ __all__ = [
     "SlipForm",
     "SplitForm",
     "TakeForm",
-    "TokenForm",
     "UnitField",
     "UnitSayForm",
     "UnlinkForm",

@@ -12,7 +12,7 @@ from django.utils.translation import ngettext
 from mulin.apps.voice.actions.photos import MOST
 from mulin.apps.voice.actions.whereabouts import LONGEST
 from mulin.apps.voice.rules.words import fitting, tidy
-from mulin.core.fields import TokenField, validating
+from mulin.core.fields import validating
 from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.places.normal import tidy as one_line
@@ -20,20 +20,6 @@ from mulin.core.places.normal import tidy as one_line
 UNIT_READS = _("办这件事的单位会看到这些，看不到您的名字。")  # what is typed below it is marked as told so
 TELL_HER = _("请先告诉本人：办事的单位会看到这些话，看不到名字。")
 AnyForm = TypeVar("AnyForm", bound=forms.Form)
-
-
-class TokenForm(forms.Form):
-    """A form that is done once: its token goes into the action's transaction."""
-
-    key = TokenField(required=False)
-
-    def begin_at_mistake(self) -> None:
-        """Put whoever types with the keyboard alone into the first field that is wrong."""
-        wrong = next((name for name in self.fields if name in self.errors), None)
-        if wrong:
-            for field in self.fields.values():
-                field.widget.attrs.pop("autofocus", None)
-            self.fields[wrong].widget.attrs["autofocus"] = True
 
 
 def apart(form: AnyForm, name: str) -> AnyForm:

@@ -7,10 +7,10 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.fields import TELL_HER, UNIT_READS, TokenForm, WordsField, her_photos
+from mulin.apps.voice.forms.fields import TELL_HER, UNIT_READS, WordsField, her_photos
 from mulin.apps.voice.models import Evaluation, Matter
 from mulin.apps.voice.rules.matter import Phase
-from mulin.core.fields import MomentField
+from mulin.core.fields import MomentField, TokenForm
 
 SATISFIED = [(5, _("很满意")), (4, _("满意")), (3, _("一般")), (2, _("不满意")), (1, _("很不满意"))]
 

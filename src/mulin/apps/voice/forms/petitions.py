@@ -9,9 +9,8 @@ from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.fields import TokenForm
 from mulin.apps.voice.rules import petition as rules
-from mulin.core.fields import DayField, WholeField
+from mulin.core.fields import DayField, TokenForm, WholeField
 
 
 def _text(label: Any, *, required: bool = True) -> forms.CharField:

@@ -10,11 +10,11 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.voice.actions.own import Own
-from mulin.apps.voice.forms.fields import TELL_HER, TokenForm, WordsField
+from mulin.apps.voice.forms.fields import TELL_HER, WordsField
 from mulin.apps.voice.forms.judging import JudgeForm
 from mulin.apps.voice.forms.speaking import LineForm
 from mulin.apps.voice.models import Sheet
-from mulin.core.fields import WholeField
+from mulin.core.fields import TokenForm, WholeField
 from mulin.core.places.models import Place
 
 YES_NO = [("no", pgettext_lazy("answer", "不要")), ("yes", _("可以"))]

@@ -11,14 +11,13 @@ from django.utils.translation import pgettext_lazy
 from mulin.apps.voice.forms.fields import (
     UNIT_READS,
     NameField,
-    TokenForm,
     WhereField,
     WordsField,
     her_photos,
     same_label,
 )
 from mulin.apps.voice.models import Channel, Kind
-from mulin.core.fields import DayField
+from mulin.core.fields import DayField, TokenForm
 from mulin.core.people.forms import PhoneField
 from mulin.core.places.models import Place
 

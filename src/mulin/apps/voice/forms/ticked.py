@@ -8,10 +8,10 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.fields import TokenForm, UnitField
+from mulin.apps.voice.forms.fields import UnitField
 from mulin.apps.voice.forms.working import AskForm, WhyForm
 from mulin.apps.voice.models import Matter
-from mulin.core.fields import validating
+from mulin.core.fields import TokenForm, validating
 from mulin.core.groups.queries import units_for
 from mulin.core.records.numbering import parse
 

@@ -10,11 +10,11 @@ from django import forms
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.fields import PhotosField, TokenForm, UnitField, WhereField, same_label
+from mulin.apps.voice.forms.fields import PhotosField, UnitField, WhereField, same_label
 from mulin.apps.voice.queries.categories import Suggested, names
 from mulin.apps.voice.queries.routes import Suggestion
 from mulin.apps.voice.rules.pausing import PAUSES
-from mulin.core.fields import DayField
+from mulin.core.fields import DayField, TokenForm
 from mulin.core.places.models import Place
 
 

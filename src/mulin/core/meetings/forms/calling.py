@@ -13,7 +13,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import typed
-from mulin.core.fields import MomentField, TokenField, WholeField
+from mulin.core.fields import MomentField, TokenForm, WholeField
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions.convening import Particulars
 from mulin.core.meetings.models import Meeting
@@ -35,12 +35,6 @@ def office_name(office: Office) -> str:
 def _part_name(place: Place) -> str:
     """Two compounds may each have a building 1."""
     return f"{place.parent.title} {place.title}" if place.parent and place.kind == Kind.BUILDING else str(place.title)
-
-
-class OnceForm(forms.Form):
-    """A form that is done once: its token goes into the action's transaction."""
-
-    key = TokenField(required=False)
 
 
 class AreaField(forms.DecimalField):
@@ -82,7 +76,7 @@ def way_of(meeting: Meeting) -> str:
     return meeting.procedure.partition("@")[0] or FREE + meeting.kind
 
 
-class WayForm(OnceForm):
+class WayForm(TokenForm):
     """A form that chooses by which rules a meeting is held: gives `procedure` and `kind`."""
 
     def __init__(self, *args: Any, procedures: Iterable[Procedure], **kwargs: Any) -> None:
@@ -178,7 +172,7 @@ class CallForm(WayForm):
         return data | {"particulars": Particulars(**given)}
 
 
-class ItemForm(OnceForm):
+class ItemForm(TokenForm):
     """Something to take up."""
 
     title = forms.CharField(label=_("议题"), max_length=120)
@@ -201,13 +195,13 @@ class ItemForm(OnceForm):
             del self.fields["purpose"]
 
 
-class StrikeForm(OnceForm):
+class StrikeForm(TokenForm):
     """Why an item leaves the agenda."""
 
     reason = forms.CharField(label=_("为什么去掉（公开）"), max_length=200)
 
 
-class CancelForm(OnceForm):
+class CancelForm(TokenForm):
     """Why a meeting does not take place."""
 
     reason = forms.CharField(label=_("为什么取消"), max_length=2000, widget=forms.Textarea(attrs={"rows": 2}))

@@ -10,14 +10,14 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext
 
-from mulin.core.fields import MomentField
+from mulin.core.fields import MomentField, TokenForm
 from mulin.core.groups.models import Group, Office
-from mulin.core.meetings.forms.calling import OnceForm, office_name
+from mulin.core.meetings.forms.calling import office_name
 from mulin.core.meetings.models import Answer, Capacity
 from mulin.core.people.models import Person
 
 
-class EnlistForm(OnceForm):
+class EnlistForm(TokenForm):
     """People for the list: residents that were found, names typed one on a line, all members of a group."""
 
     people = forms.MultipleChoiceField(
@@ -72,7 +72,7 @@ class EnlistForm(OnceForm):
             del self.fields["people"]
 
 
-class InviteForm(OnceForm):
+class InviteForm(TokenForm):
     """Somebody with power: by office, or a unit."""
 
     office = forms.ModelChoiceField(
@@ -97,7 +97,7 @@ class InviteForm(OnceForm):
         self.fields["unit"].queryset = units  # type: ignore[attr-defined]
 
 
-class AnswerForm(OnceForm):
+class AnswerForm(TokenForm):
     """What was answered to an invitation."""
 
     answer = forms.ChoiceField(label=_("怎么答复的"), choices=Answer.choices, widget=forms.RadioSelect)
@@ -106,7 +106,7 @@ class AnswerForm(OnceForm):
     )
 
 
-class PostedForm(OnceForm):
+class PostedForm(TokenForm):
     """The notice hangs."""
 
     posted_at = MomentField(label=_("什么时候贴的"))
@@ -114,7 +114,7 @@ class PostedForm(OnceForm):
     photo = forms.FileField(label=_("贴好的照片"), required=False, help_text=_("拍到通知和周围，公开给大家看"))
 
 
-class MaterialForm(OnceForm):
+class MaterialForm(TokenForm):
     """What there is to read on an item."""
 
     text = forms.CharField(
