@@ -20,6 +20,7 @@ from mulin.core.fields import AmountField, DayField, TokenField, WholeField, val
 from mulin.core.groups.models import Kind as GroupKind
 from mulin.core.groups.queries import officers
 from mulin.core.meetings.rules.usual import SHIPPED
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import parse
@@ -92,7 +93,7 @@ class MonthsForm(Once):
     )
 
 
-class BooksForm(forms.Form):
+class BooksForm(WithPlaces):
     """Whose books begin."""
 
     kind = forms.ChoiceField(
@@ -102,10 +103,6 @@ class BooksForm(forms.Form):
         label=_("哪个村或者小区"), queryset=Place.objects.none(), to_field_name="path", empty_label=CHOOSE[1]
     )
     name = forms.CharField(label=_("组织的全名"), max_length=80, help_text=_("已经登记过的，照登记的名字写"))
-
-    def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class RuleForm(Once):

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reports.actions.brief import Asking
 from mulin.apps.reports.rules.brief import LONGEST_ANSWER, LONGEST_ASK
 from mulin.core.fields import DayField, TokenForm
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 
 
@@ -32,16 +31,12 @@ class AskingForm(TokenForm):
         return Asking(data["title"], data["asked"], data["ask"])
 
 
-class NewForm(AskingForm):
+class NewForm(WithPlaces, AskingForm):
     """A new one, and where it is about."""
 
     place = forms.ModelChoiceField(
         label=_("说的是哪里"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
-
-    def __init__(self, *args: Any, places: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class AnswerForm(TokenForm):

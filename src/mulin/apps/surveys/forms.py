@@ -17,6 +17,7 @@ from mulin.apps.surveys.rules import spending
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core import costs
 from mulin.core.fields import DayField, TokenForm, WholeField, WholeInput
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 from mulin.core.refusals import need
 
@@ -38,7 +39,7 @@ RULE_CHOICES = (
 )
 
 
-class PlanForm(TokenForm):
+class PlanForm(WithPlaces, TokenForm):
     """What a survey is about, and who may answer."""
 
     title = forms.CharField(label=_("叫什么"), max_length=120)
@@ -60,10 +61,6 @@ class PlanForm(TokenForm):
     )
     named = forms.BooleanField(label=_("要留姓名（不勾就是不记名）"), required=False)
     open_door = forms.BooleanField(label=_("没有码的人也可以在网上答（另外算，不进正式结果）"), required=False)
-
-    def __init__(self, *args: Any, places: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 def _only(kinds: str) -> dict[str, str]:

@@ -13,6 +13,7 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import ApiKey, Login, RoleGrant
 from mulin.core.fields import DayField, TokenField
 from mulin.core.groups.models import Group
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 
 
@@ -138,7 +139,7 @@ class IssueCardForm(OnceForm):
     )
 
 
-class StaffForm(OnceForm):
+class StaffForm(WithPlaces, OnceForm):
     """A new worker."""
 
     display_name = forms.CharField(label=_("姓名"), max_length=120)
@@ -153,10 +154,6 @@ class StaffForm(OnceForm):
     )
     role = forms.ChoiceField(label=_("角色"), choices=[(role.code, role.name) for role in ROLES.values()])
     field_order = ["display_name", "username", "place", "role"]
-
-    def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class KeyForm(OnceForm):
@@ -191,7 +188,7 @@ class UnitForm(OnceForm):
         self.fields["group"].queryset = groups  # type: ignore[attr-defined]
 
 
-class GrantForm(OnceForm):
+class GrantForm(WithPlaces, OnceForm):
     """A role for a place."""
 
     role = forms.ChoiceField(label=_("角色"), choices=[(role.code, role.name) for role in ROLES.values()])
@@ -199,10 +196,6 @@ class GrantForm(OnceForm):
         label=_("管哪里"), queryset=Place.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
     )
     ends_on = DayField(label=_("到哪一天为止"), required=False)
-
-    def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class AwayForm(forms.Form):

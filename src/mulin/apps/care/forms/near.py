@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.forms.needing import photo_field
 from mulin.apps.care.models import Contact, Emergency
 from mulin.core.people.forms import PhoneField
+from mulin.core.places.choosing import WithCommunities
 from mulin.core.places.models import Place
 
 
-class ContactForm(forms.Form):
+class ContactForm(WithCommunities):
     """Who is there, for which doors."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=None)
@@ -29,12 +28,8 @@ class ContactForm(forms.Form):
         label=_("本人同意把照片放在网页和门卡上"), required=False, help_text=_("随时可以去掉。没有照片，这里不用勾。")
     )
 
-    def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
 
-
-class GlassForm(forms.Form):
+class GlassForm(WithCommunities):
     """Which door, whom, why."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=None)
@@ -42,7 +37,3 @@ class GlassForm(forms.Form):
     name = forms.CharField(label=_("姓名"), max_length=120)
     person = forms.CharField(required=False, widget=forms.HiddenInput)
     reason = forms.ChoiceField(label=_("什么急事"), choices=Emergency.Reason.choices)
-
-    def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]

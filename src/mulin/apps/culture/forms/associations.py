@@ -20,6 +20,7 @@ from mulin.core.access.person_lookup import meant
 from mulin.core.fields import AmountField, DayField, TokenField, WholeField
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal, need
 from mulin.core.retelling import retold
@@ -84,7 +85,7 @@ class LeaderForm(forms.Form):
     )
 
 
-class FoundForm(AboutForm, LeaderForm):
+class FoundForm(WithPlaces, AboutForm, LeaderForm):
     """An idea."""
 
     place = forms.ModelChoiceField(
@@ -95,10 +96,6 @@ class FoundForm(AboutForm, LeaderForm):
     )
     key = TokenField()
     field_order = ("name", "place", "founders", "leader")
-
-    def __init__(self, *args: Any, places: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class MembersForm(forms.Form):

@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.actions.lessons import Words
 from mulin.apps.culture.models import Activity
 from mulin.core.fields import TokenField
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 
 
@@ -49,17 +50,13 @@ class WordsForm(forms.Form):
         return Words(**{name: self.cleaned_data[name] for name in WordsForm.base_fields})
 
 
-class BeginForm(WordsForm):
+class BeginForm(WithPlaces, WordsForm):
     """A new lesson."""
 
     place = forms.ModelChoiceField(
         label=_("哪里的"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
     key = TokenField()
-
-    def __init__(self, *args: Any, places: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class SaveForm(WordsForm):

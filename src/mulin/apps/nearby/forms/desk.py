@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.nearby.rules.points import read_points
 from mulin.core.fields import DayField, TokenForm, WholeField, validating
 from mulin.core.people.forms import PhoneField
+from mulin.core.places.choosing import WithCommunities
 from mulin.core.places.models import Place, StepFree
 from mulin.core.places.opening_hours_parser import kept
 
@@ -45,17 +46,13 @@ class PointsField(forms.CharField):
         return points
 
 
-class PlacedForm(TokenForm):
+class PlacedForm(WithCommunities, TokenForm):
     """Something on the map of a community."""
 
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
         label=_("哪个社区或村"), queryset=None, to_field_name="code", empty_label=None
     )
     source = forms.CharField(label=_("怎么知道的"), max_length=200, help_text=_("比如：去看过；店主说的；门口贴着"))
-
-    def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
 
 
 class FacilityForm(PlacedForm):

@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.models import Noticed
 from mulin.core.fields import TokenField
 from mulin.core.places import address
+from mulin.core.places.choosing import WithCommunities
 from mulin.core.places.models import Place
 
 
-class WhereForm(forms.Form):
+class WhereForm(WithCommunities):
     """A community and a house number."""
 
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -25,10 +24,6 @@ class WhereForm(forms.Form):
         max_length=address.LONGEST,
         help_text=_("比如 3幢；不写就把楼都列出来"),
     )
-
-    def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
 
 
 class ReportForm(forms.Form):

@@ -14,6 +14,7 @@ from mulin.apps.press.rules.blocks import Block, Picture
 from mulin.apps.press.rules.notation import Known, read, write
 from mulin.core.fields import DayField, MomentField, TokenField, validating
 from mulin.core.people.models import Person
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 from mulin.core.records.days import local_day
 
@@ -74,7 +75,7 @@ class WordsForm(forms.Form):
         return {**same, "text": write(article.parts, names), "until": last, "based_on": article.version}
 
 
-class NewForm(WordsForm):
+class NewForm(WithPlaces, WordsForm):
     """A new article, and for whom it is written."""
 
     place = forms.ModelChoiceField(
@@ -82,10 +83,6 @@ class NewForm(WordsForm):
     )
     key = TokenField()
     field_order = ("place",)
-
-    def __init__(self, *args: Any, places: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class CorrectionForm(WordsForm):

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 from django import forms
-from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.actions.issues import Shape
@@ -14,6 +13,7 @@ from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Slot
 from mulin.apps.press.rules.composing import LEAD, PAGES, Edit
 from mulin.core.fields import DayField, TokenField
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 
 
@@ -40,7 +40,7 @@ class ShapeForm(forms.Form):
         )
 
 
-class BeginForm(ShapeForm):
+class BeginForm(WithPlaces, ShapeForm):
     """Whose newspaper."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -48,10 +48,6 @@ class BeginForm(ShapeForm):
     )
     key = TokenField(required=False)
     field_order = ("place", "name", "motto", "day", "pages")
-
-    def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class SlotForm(forms.Form):

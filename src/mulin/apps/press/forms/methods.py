@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import Any, cast
 
 from django import forms
-from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.rules.method_file import LARGEST
 from mulin.apps.press.rules.methods import PARTS, STEP, STEPS, Card
 from mulin.core.fields import TokenField
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 from mulin.core.records import figures
 
@@ -74,7 +74,7 @@ class CardForm(forms.Form):
         return Card(**parts, steps=steps, figures=tuple(said["figures"]))
 
 
-class NewCardForm(CardForm):
+class NewCardForm(WithPlaces, CardForm):
     """A card that was not there before."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -82,21 +82,13 @@ class NewCardForm(CardForm):
     )
     field_order = ["place", "title"]
 
-    def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
-
-class PlaceForm(forms.Form):
+class PlaceForm(WithPlaces):
     """Where a card is taken over to."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
         label=_("学到哪里"), queryset=None, to_field_name="code", empty_label=None
     )
-
-    def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class FileForm(PlaceForm):

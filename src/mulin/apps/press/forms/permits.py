@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django import forms
-from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.models import Permit
 from mulin.core.fields import DayField, TokenField, WholeField
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Place
 
 
-class PermitForm(forms.Form):
+class PermitForm(WithPlaces):
     """Everything that the front page has to say."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -36,10 +34,6 @@ class PermitForm(forms.Form):
         help_text=_("公开发行的必须填：主管单位、出版单位、总编辑、地址、邮编、定价、广告许可证号"),
     )
     key = TokenField(max_length=60, required=False)
-
-    def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
     def permit(self) -> Permit:
         """What was typed, unsaved."""

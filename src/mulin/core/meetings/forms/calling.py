@@ -20,6 +20,7 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rooms import LONGEST_HOURS
 from mulin.core.meetings.rules import PLAIN, Procedure
 from mulin.core.meetings.rules.limits import notice_binds
+from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Kind, Place
 
 FREE = "free:"  # before a kind of meeting that follows no procedure
@@ -91,16 +92,12 @@ class WayForm(TokenForm):
         return data | {"procedure": "" if free else way, "kind": way.removeprefix(FREE) if free else ""}
 
 
-class NewMeetingForm(WayForm):
+class NewMeetingForm(WithPlaces, WayForm):
     """A meeting that no matter asked for."""
 
     way = WayField()
     title = forms.CharField(label=_("会议名称"), max_length=120)
     place = forms.ModelChoiceField(label=_("哪里的会"), queryset=Place.objects.none(), empty_label=_("请选一个"))
-
-    def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
 class CallForm(WayForm):
