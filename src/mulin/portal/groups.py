@@ -24,9 +24,8 @@ from mulin.core.groups import actions, queries
 from mulin.core.groups.models import Group, Kind
 from mulin.core.groups.table import group_table
 from mulin.core.pages import Request, page
-from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.queries import places_for
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Changed
 from mulin.core.saving import saved
@@ -73,8 +72,7 @@ class NewGroupForm(GroupForm):
 
     def __init__(self, *args: object, viewer: Viewer, **kwargs: object) -> None:
         super().__init__(*args, **kwargs)  # type: ignore[arg-type]
-        own = Place.objects.filter(viewer.scope("places.edit", "path"), kind__in=(PlaceKind.STREET, *COMMUNITIES))
-        cast("forms.ModelChoiceField[Place]", self.fields["place"]).queryset = own.order_by("path")
+        cast("forms.ModelChoiceField[Place]", self.fields["place"]).queryset = places_for(viewer, "places.edit")
 
 
 @page(verb="people.read")

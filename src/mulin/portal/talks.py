@@ -30,7 +30,7 @@ from mulin.core.meetings.queries import OVER
 from mulin.core.meetings.table import meeting_table
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.queries import places_for
 from mulin.core.records.days import local_day, midnight
 from mulin.core.records.models import Thread
 from mulin.core.saving import saved
@@ -147,8 +147,7 @@ def _year(request: Request, today: date) -> int:
 
 
 def _places(viewer: Viewer) -> list[Place]:
-    rows = Place.objects.filter(viewer.scope("meeting.call", "path"), kind__in=(Kind.STREET, *COMMUNITIES))
-    return list(rows.order_by("path"))
+    return list(places_for(viewer, "meeting.call"))
 
 
 def _figures(table: list[tuple[Place, list[tuple[str, str | Promise, int]]]]) -> Iterator[tuple[object, ...]]:

@@ -26,8 +26,7 @@ from mulin.core.meetings.views.asked import ROWS, WRONG, done, kept
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.queries import places_for
 from mulin.core.records.days import local_day
 from mulin.core.submit import status, submit
 
@@ -97,7 +96,7 @@ def cases(request: Request) -> HttpResponse:
 def new(request: Request) -> HttpResponse:
     """Register a dispute, perhaps for a meeting that cannot be called without its parties' consent."""
     by, meeting = request.viewer, None
-    places = Place.objects.filter(by.scope(VERB, "path"), kind__in=(Kind.STREET, *COMMUNITIES)).order_by("path")
+    places = places_for(by, VERB)
     if number := request.GET.get("meeting", "").replace("\x00", ""):
         meeting = kept(request, number)
         places = places.filter(pk=meeting.place_id)

@@ -8,7 +8,6 @@ from uuid import UUID
 from django import forms as django_forms
 from django.contrib import messages
 from django.core.paginator import Paginator
-from django.db.models import QuerySet
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
@@ -34,7 +33,13 @@ from mulin.core.people.phone import digits, mask
 from mulin.core.people.table import people_table
 from mulin.core.places.actions import door
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import communities, community_path, community_title, full_address
+from mulin.core.places.queries import (
+    communities,
+    communities_for,
+    community_path,
+    community_title,
+    full_address,
+)
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Changed, need
 from mulin.core.saving import saved
@@ -42,10 +47,6 @@ from mulin.core.submit import press, rebase, status, submit
 
 ROWS = 25
 WRONG = 422
-
-
-def _mine(viewer: Viewer) -> QuerySet[Place]:
-    return communities().filter(viewer.scope("people.edit", "path"))
 
 
 @page(verb="people.read")
@@ -78,7 +79,7 @@ def _home(form: PersonForm | BackForm, viewer: Viewer) -> Place | None:
 def add(request: Request) -> HttpResponse:
     """Register somebody; of those of her name who may be her one is chosen, or none, before anybody is added."""
     viewer, found = request.viewer, None
-    mine = _mine(viewer)
+    mine = communities_for(viewer, "people.edit")
     form = NewPersonForm(request.POST or None, communities=mine, initial={"community": mine.first()})
     if form.is_valid() and (place := _home(form, viewer)) is not None:
         data = form.cleaned_data
@@ -183,7 +184,7 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
         "birth_year": row.birth_year,
         "based_on": actions.person_version(row),
     }
-    form = EditPersonForm(request.POST or None, communities=_mine(viewer), initial=initial)
+    form = EditPersonForm(request.POST or None, communities=communities_for(viewer, "people.edit"), initial=initial)
     theirs = None
     if form.is_valid():
         data = form.cleaned_data

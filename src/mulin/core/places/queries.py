@@ -44,6 +44,16 @@ def communities() -> QuerySet[Place]:
     return Place.objects.filter(kind__in=COMMUNITIES).order_by("kind", "path")
 
 
+def places_for(viewer: Viewer, verb: str) -> QuerySet[Place]:
+    """The street, communities and villages where she holds the verb, in the order of their paths."""
+    return Place.objects.filter(viewer.scope(verb, "path"), kind__in=(Kind.STREET, *COMMUNITIES)).order_by("path")
+
+
+def communities_for(viewer: Viewer, verb: str) -> QuerySet[Place]:
+    """The communities and villages where she holds the verb."""
+    return communities().filter(viewer.scope(verb, "path"))
+
+
 def prefixes(path: str) -> list[str]:
     """The path and those above it, from the street down.
 

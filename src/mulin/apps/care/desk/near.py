@@ -30,7 +30,7 @@ from mulin.core.people import which
 from mulin.core.people.models import Person
 from mulin.core.people.queries import Candidate, same_name
 from mulin.core.places.models import Kind
-from mulin.core.places.queries import by_address, communities
+from mulin.core.places.queries import by_address, communities, communities_for
 from mulin.core.saving import saved
 from mulin.core.submit import press, status, submit
 
@@ -41,7 +41,7 @@ ROWS = 20
 def contacts(request: Request) -> HttpResponse:
     """Everybody who is there for doors of one's place; name another, or end one."""
     viewer, now = request.viewer, timezone.now()
-    mine = communities().filter(viewer.scope(VERB, "path"))
+    mine = communities_for(viewer, VERB)
     form = ContactForm(request.POST or None, request.FILES or None, communities=mine)
     if form.is_valid():
         data = form.cleaned_data

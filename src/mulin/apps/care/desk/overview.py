@@ -24,8 +24,7 @@ from mulin.apps.care.table import helper_table, home_table, visit_table
 from mulin.core import gate
 from mulin.core.access.actions.looks import look
 from mulin.core.pages import Request, page
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, community_title
+from mulin.core.places.queries import community_title, places_for
 from mulin.core.records.days import local_day
 from mulin.core.saving import saved
 from mulin.core.submit import press
@@ -100,8 +99,7 @@ def desk(request: Request) -> HttpResponse:
 def runs(request: Request) -> HttpResponse:
     """Work pairs out for a place; and what was worked out before."""
     viewer, now = request.viewer, timezone.now()
-    kinds = [Kind.STREET, *COMMUNITIES]
-    mine = Place.objects.filter(viewer.scope(pairs.VERB, "path"), kind__in=kinds).order_by("path")
+    mine = places_for(viewer, pairs.VERB)
     if request.method == "POST":
         place = mine.filter(code=request.POST.get("place", "").replace("\x00", "")).first() or mine.first()
         path = place.path if place else ""

@@ -28,8 +28,7 @@ from mulin.core.access.person_lookup import named
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.queries import places_for
 from mulin.core.records import money
 from mulin.core.records.days import local_day
 from mulin.core.records.money_forms import CounterForm, MoneyForm
@@ -48,7 +47,7 @@ KINDS = {
 def desk(request: Request) -> HttpResponse:
     """All of them where she works, a new one, and the terms of filing."""
     viewer, now, asked = request.viewer, timezone.now(), narrowed(request)
-    places = Place.objects.filter(viewer.scope(RUN, "path"), kind__in=[Kind.STREET, *COMMUNITIES]).order_by("path")
+    places = places_for(viewer, RUN)
     sets = request.POST.get("do") == "terms"
     form = typed.FoundForm(None if sets else request.POST or None, places=places)
     terms = typed.TermsForm(request.POST if sets else None, auto_id="terms_%s")

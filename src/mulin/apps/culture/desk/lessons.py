@@ -28,8 +28,8 @@ from mulin.apps.culture.views.lessons import ROWS, found, playing
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.models import Kind
+from mulin.core.places.queries import places_for
 from mulin.core.refusals import Refusal
 from mulin.core.submit import status, submit
 
@@ -46,7 +46,7 @@ def _courses(viewer: Viewer, chosen: int | None = None) -> QuerySet[Activity]:
 def desk(request: Request) -> HttpResponse:
     """The lessons where she writes, and a new one."""
     viewer = request.viewer
-    places = Place.objects.filter(viewer.scope(WRITE, "path"), kind__in=[Kind.STREET, *COMMUNITIES]).order_by("path")
+    places = places_for(viewer, WRITE)
     form = typed.BeginForm(request.POST or None, places=places, courses=_courses(viewer))
     if form.is_valid():
         said = form.cleaned_data

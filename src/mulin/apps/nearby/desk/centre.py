@@ -12,13 +12,14 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.actions.siting import VERB
 from mulin.apps.nearby.desk.facilities import pressed
-from mulin.apps.nearby.desk.siting import WRONG, onward, places_of, whole_map
+from mulin.apps.nearby.desk.siting import WRONG, onward, whole_map
 from mulin.apps.nearby.forms.siting import CentreForm, TakeForm
 from mulin.apps.nearby.rules import wishes
 from mulin.apps.nearby.rules.rooms import ROOMS
 from mulin.core import priorities
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
+from mulin.core.places.queries import places_for
 from mulin.core.places.walking import ground
 from mulin.core.refusals import need
 from mulin.core.submit import submit
@@ -43,7 +44,7 @@ def _taken(taking: TakeForm, viewer: Viewer) -> tuple[dict[str, Any], list[str]]
 def new(request: Request) -> HttpResponse:
     """Ask: how large, where, and what residents want in it."""
     viewer, now = request.viewer, timezone.now()
-    known, places = ground(now), places_of(viewer)
+    known, places = ground(now), places_for(viewer, VERB)
     if known is None:
         return render(request, "nearby/no_ways.html")
     first = places.first()

@@ -19,8 +19,7 @@ from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.table import coming_table
 from mulin.core import gate
 from mulin.core.pages import Request, page
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, community_title
+from mulin.core.places.queries import community_title, places_for
 from mulin.core.places.walking import on
 from mulin.core.records.days import local_day
 from mulin.core.saving import saved
@@ -33,7 +32,7 @@ ROWS = 25
 def coming(request: Request) -> HttpResponse:
     """Those who come now, and the form for another."""
     viewer, now = request.viewer, timezone.now()
-    mine = Place.objects.filter(viewer.scope(VERB, "path"), kind__in=[Kind.STREET, *COMMUNITIES]).order_by("path")
+    mine = places_for(viewer, VERB)
     form = ComingForm(request.POST or None, communities=mine, needs=needs())
     if form.is_valid():
         data = form.cleaned_data

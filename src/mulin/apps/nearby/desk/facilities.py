@@ -22,12 +22,11 @@ from mulin.apps.nearby.rules.drawing import Frame
 from mulin.apps.nearby.rules.points import read_points
 from mulin.apps.nearby.table import facility_table
 from mulin.core import gate
-from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Facility, Need, Place
 from mulin.core.places.opening_hours import said
 from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import COMMUNITIES, community_path
+from mulin.core.places.queries import communities_for, community_path
 from mulin.core.places.walking import Ground, ground, on
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
@@ -35,11 +34,6 @@ from mulin.core.saving import saved
 from mulin.core.submit import submit
 
 ROWS, WRONG = 25, 422
-
-
-def communities_of(viewer: Viewer) -> Any:
-    """The communities whose map she may change."""
-    return Place.objects.filter(viewer.scope(VERB, "path"), kind__in=COMMUNITIES).order_by("kind", "path")
 
 
 def needs() -> list[tuple[str, str]]:
@@ -148,7 +142,7 @@ def pressed(request: Request, form: Any, shown: Placing) -> bool:
 def new(request: Request) -> HttpResponse:
     """Add a facility: press where it is, say what it is."""
     viewer, now = request.viewer, timezone.now()
-    mine = communities_of(viewer)
+    mine = communities_for(viewer, VERB)
     asked = request.POST.get("community") or request.GET.get("community", "")
     near = mine.filter(code=asked.replace("\x00", "")).first() or mine.first()
     shown = _map(request, ground(now), near, None)
@@ -201,7 +195,7 @@ def _facts(request: Request, row: Facility) -> tuple[FacilityForm, Placing]:
     first |= {"community": home.code if home else "", "points": shown.text, "based_on": facilities.version(row)}
     viewer = request.viewer
     data = request.POST if "points" in request.POST else None
-    return FacilityForm(data, communities=communities_of(viewer), needs=needs(), initial=first), shown
+    return FacilityForm(data, communities=communities_for(viewer, VERB), needs=needs(), initial=first), shown
 
 
 def show(request: Request, row: Facility, status: int = 200, **forms: Any) -> HttpResponse:

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions import marks
 from mulin.apps.nearby.actions.marks import VERB
-from mulin.apps.nearby.desk.facilities import communities_of, pressed
+from mulin.apps.nearby.desk.facilities import pressed
 from mulin.apps.nearby.desk.placing import placing
 from mulin.apps.nearby.forms.desk import MarkForm
 from mulin.apps.nearby.queries.mark_preview import preview
@@ -23,7 +23,7 @@ from mulin.core.pages import Request, page
 from mulin.core.places.models import EditKind, Place, WayEdit
 from mulin.core.places.opening_hours import said
 from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import community_title
+from mulin.core.places.queries import communities_for, community_title
 from mulin.core.places.walking import ground, on
 from mulin.core.records.days import local_day
 from mulin.core.submit import submit
@@ -52,7 +52,7 @@ def mark_list(request: Request) -> HttpResponse:
 def new(request: Request, kind: str) -> HttpResponse:
     """Mark something: press where it is, say how one knows, see what it would change, save."""
     viewer, now = request.viewer, timezone.now()
-    known, mine = ground(now), communities_of(viewer)
+    known, mine = ground(now), communities_for(viewer, VERB)
     if kind not in EditKind.values or known is None:
         raise Http404
     near: Place | None = mine.filter(code=request.POST.get("community", "").replace("\x00", "")).first() or mine.first()

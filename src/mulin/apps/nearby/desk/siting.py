@@ -31,8 +31,8 @@ from mulin.core.meetings.actions import add_item
 from mulin.core.meetings.models import Meeting
 from mulin.core.pages import Request, page
 from mulin.core.places.address import LONGEST
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, point_of_door
+from mulin.core.places.models import Place
+from mulin.core.places.queries import places_for, point_of_door
 from mulin.core.places.walking import Ground, ground
 from mulin.core.refusals import attempt
 from mulin.core.submit import press, submit
@@ -62,11 +62,6 @@ def onward(request: Request, study: Study) -> HttpResponse:
     return redirect("nearby:study", study.thread.number)
 
 
-def places_of(viewer: Viewer) -> QuerySet[Place]:
-    """The whole place and its communities, as far as she changes their map."""
-    return Place.objects.filter(viewer.scope(VERB, "path"), kind__in=(Kind.STREET, *COMMUNITIES)).order_by("path")
-
-
 def whole_map(request: Request, known: Ground, first: Place | None, *, many: bool) -> Placing:
     """A map that is a button and begins with everything there is."""
     start = (first.lon_e7, first.lat_e7) if first and first.lon_e7 and first.lat_e7 else known.net.origin
@@ -81,7 +76,7 @@ def new(request: Request) -> HttpResponse:
     known = ground(now)
     if known is None:
         return render(request, "nearby/no_ways.html")
-    places = places_of(viewer)
+    places = places_for(viewer, VERB)
     first = places.first()
     shown = whole_map(request, known, first, many=True)
     begun = {"need": request.GET.get("need", ""), "place": first.code if first else ""}

@@ -34,8 +34,7 @@ from mulin.core import gate
 from mulin.core.access.naming import names
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.queries import places_for
 from mulin.core.refusals import Changed, attempt
 from mulin.core.saving import saved
 from mulin.core.submit import rebase, status, submit
@@ -73,7 +72,7 @@ def desk(request: Request) -> HttpResponse:
 def new(request: Request) -> HttpResponse:
     """Begin an article."""
     viewer = request.viewer
-    places = Place.objects.filter(viewer.scope(WRITE, "path"), kind__in=[Kind.STREET, *COMMUNITIES]).order_by("path")
+    places = places_for(viewer, WRITE)
     kind = {"kind": request.GET["kind"]} if request.GET.get("kind") in dict(FREE) else {}
     here = places.values_list("path", flat=True)
     names_known = reading.known(request.POST.get("place") or next(iter(here), ""))

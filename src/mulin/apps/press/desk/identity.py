@@ -19,7 +19,7 @@ from mulin.apps.press.queries.identity import board, chosen, community, contact,
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf, not_printed
 from mulin.core.places.models import Place
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.queries import communities_for
 from mulin.core.refusals import Refusal
 from mulin.core.submit import submit
 from mulin.engines import identity, typeset
@@ -39,7 +39,7 @@ def _mine(request: Request, code: str) -> Place:
 def faces(request: Request) -> HttpResponse:
     """The communities one chooses for; where it is one, its page."""
     viewer = request.viewer
-    mine = list(Place.objects.filter(viewer.scope(VERB, "path"), kind__in=COMMUNITIES).order_by("kind", "path"))
+    mine = list(communities_for(viewer, VERB))
     if len(mine) == 1:
         return redirect("press:face", mine[0].code)
     known = set(Identity.objects.filter(place__in=mine).values_list("place_id", flat=True))

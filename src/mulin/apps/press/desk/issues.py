@@ -25,6 +25,7 @@ from mulin.apps.press.queries import issues as queries
 from mulin.core import gate
 from mulin.core.jobs.models import Job, State
 from mulin.core.pages import Request, page
+from mulin.core.places.queries import places_for
 from mulin.core.records import way_back
 from mulin.core.records.days import local_day
 from mulin.core.submit import press, rebase, status, submit
@@ -52,7 +53,7 @@ def issues(request: Request) -> HttpResponse:
 def begin(request: Request) -> HttpResponse:
     """Begin the next issue."""
     viewer, now = request.viewer, timezone.now()
-    places = queries.places_of(viewer)
+    places = places_for(viewer, "press.publish")
     last = queries.at_desk(viewer).first()
     usual = {"name": last.name if last else actions.NAME, "motto": last.motto if last else actions.MOTTO}
     form = BeginForm(request.POST or None, places=places, initial={"day": local_day(now), **usual})

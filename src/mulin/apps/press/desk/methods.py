@@ -18,6 +18,7 @@ from mulin.apps.press.queries import methods as queries
 from mulin.apps.press.views.methods import method_of
 from mulin.core import gate
 from mulin.core.pages import Request, page
+from mulin.core.places.queries import places_for
 from mulin.core.submit import press, status, submit
 
 ROWS = 20
@@ -28,7 +29,7 @@ def method_list(request: Request) -> HttpResponse:
     """What we wrote and took over; a POST brings a card in a file."""
     viewer, form = request.viewer, None
     if viewer.can_somewhere(PUBLISH):
-        form = FileForm(request.POST or None, request.FILES or None, places=queries.places(viewer, PUBLISH))
+        form = FileForm(request.POST or None, request.FILES or None, places=places_for(viewer, PUBLISH))
         if form.is_valid():
             said = form.cleaned_data
             with submit(form, "file"):
@@ -45,7 +46,7 @@ def method_list(request: Request) -> HttpResponse:
 def new(request: Request) -> HttpResponse:
     """Write one down."""
     viewer = request.viewer
-    form = NewCardForm(request.POST or None, places=queries.places(viewer, WRITE))
+    form = NewCardForm(request.POST or None, places=places_for(viewer, WRITE))
     if form.is_valid():
         said = form.cleaned_data
         with submit(form):
@@ -76,7 +77,7 @@ def method(request: Request, number: str) -> HttpResponse:
 def copy(request: Request, number: str) -> HttpResponse:
     """Take somebody's card over, to change it."""
     viewer = request.viewer
-    form = PlaceForm(request.POST, places=queries.places(viewer, WRITE))
+    form = PlaceForm(request.POST, places=places_for(viewer, WRITE))
     if not form.is_valid():
         messages.error(request, _("请选学到哪里。"))
         return redirect("press:method", number)

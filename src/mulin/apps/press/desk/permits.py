@@ -14,10 +14,10 @@ from mulin.apps.press.actions import permits as actions
 from mulin.apps.press.actions.issues import PUBLISH
 from mulin.apps.press.forms.permits import PermitForm
 from mulin.apps.press.models import Permit
-from mulin.apps.press.queries.issues import places_of
 from mulin.apps.press.rules.permits import PROVISIONS
 from mulin.core import gate
 from mulin.core.pages import Request, page
+from mulin.core.places.queries import places_for
 from mulin.core.submit import submit
 
 ROWS = 50
@@ -27,7 +27,7 @@ ROWS = 50
 def permits(request: Request) -> HttpResponse:
     """The permits, the rules, and the form for another."""
     viewer = request.viewer
-    form = PermitForm(request.POST if request.method == "POST" else None, places=places_of(viewer))
+    form = PermitForm(request.POST if request.method == "POST" else None, places=places_for(viewer, "press.publish"))
     if form.is_valid():
         with submit(form):
             actions.enter(permit=form.permit(), by=viewer, now=timezone.now(), key=form.cleaned_data["key"])

@@ -22,8 +22,8 @@ from mulin.apps.press.table import sign_table
 from mulin.core import gate
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf, not_printed
-from mulin.core.places.models import Need, Place
-from mulin.core.places.queries import COMMUNITIES, community_title
+from mulin.core.places.models import Need
+from mulin.core.places.queries import communities_for, community_title
 from mulin.core.places.walking import on
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
@@ -55,7 +55,7 @@ def sign_list(request: Request) -> HttpResponse:
 def new(request: Request) -> HttpResponse:
     """Say where it stands; what it says is worked out."""
     viewer, now = request.viewer, timezone.now()
-    mine = Place.objects.filter(viewer.scope(VERB, "path"), kind__in=COMMUNITIES).order_by("kind", "path")
+    mine = communities_for(viewer, VERB)
     needs = [(need.code, need.title) for need in Need.objects.filter(on(local_day(now))).order_by("order")]
     first = {"kind": "post", "needs": [code for code, _name in needs if code in USUAL], "heading": 0}
     form = SignForm(request.POST or None, communities=mine, needs=needs, initial=first)

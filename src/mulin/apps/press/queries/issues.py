@@ -21,7 +21,7 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.news import HELP, Piece, Span, day, moment, sentence
 from mulin.core.pdf_response import look_of
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, community_path, duty_phone, street
+from mulin.core.places.queries import community_path, duty_phone, street
 from mulin.core.records.attachments import folder
 from mulin.core.records.days import ZONE, local_day
 from mulin.core.records.models import Attachment, Day, Entry
@@ -117,13 +117,6 @@ def with_photos(pieces: Sequence[Copy]) -> list[Copy]:
     rows = gate.visible(Attachment.objects.filter(uuid__in=wanted), PASSER_BY, "read")
     there = {str(name) for name in rows.values_list("uuid", flat=True)}
     return [replace(one, photo=None) if one.photo and one.photo.file not in there else one for one in pieces]
-
-
-def places_of(viewer: Viewer) -> QuerySet[Place]:
-    """The places for which she may print."""
-    return Place.objects.filter(viewer.scope("press.publish", "path"), kind__in=(Kind.STREET, *COMMUNITIES)).order_by(
-        "path"
-    )
 
 
 def permit_for(issue: Issue, now: datetime) -> Permit | None:

@@ -18,8 +18,6 @@ from mulin.apps.press.rules.method_file import MOST, Sent
 from mulin.apps.press.rules.methods import Beside
 from mulin.core import gate
 from mulin.core.gate import PASSER_BY, Viewer
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records import figures
 
 A_YEAR, A_DAY = timedelta(days=365), timedelta(days=1)
@@ -154,9 +152,3 @@ def own(viewer: Viewer) -> QuerySet[Method]:
     """Cards of the places the viewer writes for, the latest first."""
     rows = gate.visible(Method.objects.select_related(*WHOLE), viewer, "desk")
     return rows.order_by("-thread__changed_at")
-
-
-def places(viewer: Viewer, verb: str) -> QuerySet[Place]:
-    """Where she writes, or publishes."""
-    rows = Place.objects.filter(viewer.scope(verb, "path"), kind__in=(Kind.STREET, *COMMUNITIES))
-    return rows.order_by("path")

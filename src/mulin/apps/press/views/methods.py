@@ -13,6 +13,7 @@ from mulin.apps.press.models import Method
 from mulin.apps.press.queries import methods as queries
 from mulin.core import gate
 from mulin.core.pages import Request, page
+from mulin.core.places.queries import places_for
 from mulin.core.records.days import local_day
 
 
@@ -34,7 +35,7 @@ def method_list(request: Request) -> HttpResponse:
 def method(request: Request, number: str) -> HttpResponse:
     """One card."""
     viewer, row, today = request.viewer, method_of(request, number), local_day(timezone.now())
-    tree, _mine = queries.relatives(row), queries.places(viewer, WRITE) if viewer.can_somewhere(WRITE) else None
+    tree = queries.relatives(row)
     context = {
         "method": row,
         "card": row.card,
@@ -43,7 +44,7 @@ def method(request: Request, number: str) -> HttpResponse:
         "beside": queries.beside(row),
         "tree": tree,
         "results": queries.results([one for _depth, one in tree], today) if len(tree) > 1 else None,
-        "take": PlaceForm(places=queries.places(viewer, WRITE)) if viewer.can_somewhere(WRITE) else None,
+        "take": PlaceForm(places=places_for(viewer, WRITE)) if viewer.can_somewhere(WRITE) else None,
         "may_write": gate.may(viewer, WRITE, row),
     }
     return render(request, "press/method.html", context)

@@ -23,8 +23,7 @@ from mulin.apps.voice.views.threads import filters_of
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, communities, community_title
+from mulin.core.places.queries import communities, community_title, places_for
 from mulin.core.refusals import attempt
 from mulin.core.saving import saved
 from mulin.core.submit import press, status, submit
@@ -53,8 +52,7 @@ def brief_list(request: Request) -> HttpResponse:
     viewer = request.viewer
     if file := saved(request, "建议", lambda: brief_table(evidence.briefs(viewer, "desk"))):
         return file
-    places = Place.objects.filter(viewer.scope(acts.WRITE, "path"), kind__in=[Kind.STREET, *COMMUNITIES])
-    form = NewForm(request.POST or None, places=places.order_by("path"))
+    form = NewForm(request.POST or None, places=places_for(viewer, acts.WRITE))
     if form.is_valid():
         data, now = form.cleaned_data, timezone.now()
         with submit(form):

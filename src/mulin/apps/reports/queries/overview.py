@@ -21,7 +21,7 @@ from mulin.apps.voice.rules.month import Month
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities
+from mulin.core.places.queries import communities_for
 from mulin.core.records.days import local_day
 
 SHOWN, TOPICS = 5, 5
@@ -151,7 +151,7 @@ def overview(viewer: Viewer, *, month: Month, window: Narrow, now: datetime) -> 
     return Overview(
         month=month,
         made_at=now,
-        places=list(communities().filter(viewer.scope(SEE, "path"))),
+        places=list(communities_for(viewer, SEE)),
         counted=once(lambda: _counted(viewer, month, window, now), sees, month, window, now=now),
         late=[row for row in rows if row.due and row.due < now],
         week=[row for row in rows if row.due and row.due >= now],

@@ -34,8 +34,8 @@ from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.language import short_day
 from mulin.core.pages import Request, page
-from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.models import Place
+from mulin.core.places.queries import COMMUNITIES, places_for
 from mulin.core.records.days import local_day
 from mulin.core.saving import saved
 from mulin.core.submit import press, status, submit
@@ -51,11 +51,6 @@ def of(request: Request, number: str, purpose: str = "desk") -> tuple[Viewer, Su
     return viewer, gate.get(rows, viewer, purpose, thread__number=number)
 
 
-def _places(viewer: Viewer) -> Any:
-    rows = Place.objects.filter(kind__in=[Kind.STREET, *COMMUNITIES])
-    return rows.filter(viewer.scope(RUN, "path")).order_by("path")
-
-
 @page(verb="voice.record", post=True)
 def survey_list(request: Request) -> HttpResponse:
     """All surveys one works with, and a new one."""
@@ -68,7 +63,7 @@ def survey_list(request: Request) -> HttpResponse:
         with press(request):
             return redirect("surveys:desk", number=yearly.begin(by=viewer, now=timezone.now()).thread.number)
         return redirect("surveys:list_desk")
-    form = PlanForm(request.POST or None, places=_places(viewer), initial={"opens_on": today})
+    form = PlanForm(request.POST or None, places=places_for(viewer, RUN), initial={"opens_on": today})
     if request.method == "POST":
         if not runs:
             raise Http404
