@@ -30,6 +30,7 @@ from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
+from mulin.core.people.queries import herself
 from mulin.core.records.days import end_of, local_day, midnight
 from mulin.engines import typeset
 
@@ -107,26 +108,18 @@ def _sheet(person: Person, now: datetime) -> HttpResponse:
     return as_pdf("large_print", piece, file="year", place_path=person.place_path)
 
 
-def _self(request: Request) -> Person:
-    viewer = request.viewer
-    person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
-    if person is None:
-        raise Http404
-    return person
-
-
 @page(signed_in=True)
 @never_cache
 def my_year(request: Request) -> HttpResponse:
     """Her duties, learning and service: seen by herself, and by nobody else on a page like this."""
-    return render(request, "portal/my_year.html", year_of(_self(request), local_day(timezone.now())))
+    return render(request, "portal/my_year.html", year_of(herself(request.viewer), local_day(timezone.now())))
 
 
 @page(signed_in=True)
 @never_cache
 def my_year_pdf(request: Request) -> HttpResponse:
     """The same in large print."""
-    return _sheet(_self(request), timezone.now())
+    return _sheet(herself(request.viewer), timezone.now())
 
 
 @page(verb="hours.keep")

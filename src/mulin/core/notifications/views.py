@@ -25,6 +25,7 @@ from mulin.core.notifications.table import waiting_table
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
+from mulin.core.people.queries import herself
 from mulin.core.places.queries import community_of, duty_phone, street
 from mulin.core.records.days import local_day
 from mulin.core.saving import saved
@@ -139,9 +140,7 @@ def _wish(request: Request, person: Person, template: str, back: str) -> HttpRes
 @never_cache
 def mine(request: Request) -> HttpResponse:
     """How I want to be told, and what I was told."""
-    person = Person.objects.filter(uuid=request.viewer.person).first() if request.viewer.person else None
-    if person is None:
-        raise Http404
+    person = herself(request.viewer)
     return _wish(request, person, "notifications/mine.html", "notifications:mine")
 
 

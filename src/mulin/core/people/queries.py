@@ -9,6 +9,7 @@ from functools import reduce
 from operator import or_
 
 from django.db.models import Case, IntegerField, Q, QuerySet, Value, When
+from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
@@ -47,6 +48,14 @@ def living(on: date | None = None) -> QuerySet[Person]:
     """People who have not left (by that day)."""
     stays = Q(left_on__isnull=True)
     return Person.objects.filter(stays | Q(left_on__gt=on) if on else stays)
+
+
+def herself(viewer: Viewer) -> Person:
+    """The resident who is signed in; 404 for anybody else."""
+    person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
+    if person is None:
+        raise Http404
+    return person
 
 
 def search(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from uuid import UUID
 
 from django.contrib import messages
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -17,6 +17,7 @@ from mulin.apps.care.queries.mine import helpers_of
 from mulin.core import gate
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
+from mulin.core.people.queries import herself
 from mulin.core.places.queries import communities
 from mulin.core.submit import press
 
@@ -43,9 +44,7 @@ def near(request: Request) -> HttpResponse:
 def ask(request: Request, uuid: UUID) -> HttpResponse:
     """Please get in touch with me."""
     viewer = request.viewer
-    person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
-    if person is None:
-        raise Http404
+    person = herself(viewer)
     contact = gate.get(Contact.objects.all(), viewer, "read", uuid=uuid)
     with press(request, messages.WARNING):
         ask_contact(contact=contact, person=person, by=viewer, now=timezone.now())

@@ -25,6 +25,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
+from mulin.core.people.queries import herself
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal, attempt
 from mulin.core.submit import press, status, submit
@@ -34,19 +35,12 @@ LATELY = timedelta(days=30)  # so long help she was given stays on her page, for
 State = Help.State
 
 
-def _self(viewer: Viewer) -> Person:
-    person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
-    if person is None:
-        raise Http404
-    return person
-
-
 @page(signed_in=True, post=True)
 @never_cache
 def mine(request: Request) -> HttpResponse:
     """Balance, lines, and help under way; the form asks for help or offers it."""
     viewer, now = request.viewer, timezone.now()
-    person = _self(viewer)
+    person = herself(viewer)
     form = AskForm(request.POST or None)
     if form.is_valid():
         data = form.cleaned_data
@@ -84,7 +78,7 @@ def certify(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     year = local_day(now).year - (request.POST.get("year") == "before")
     with press(request):
-        row = proving.certify(person=_self(viewer), year=year, by=viewer, now=now)
+        row = proving.certify(person=herself(viewer), year=year, by=viewer, now=now)
         return redirect("timebank:proof_pdf", row.uuid)
     return redirect("timebank:mine")
 
@@ -93,7 +87,7 @@ def certify(request: Request) -> HttpResponse:
 @never_cache
 def mine_pdf(request: Request) -> HttpResponse:
     """The same in large print."""
-    person = _self(request.viewer)
+    person = herself(request.viewer)
     holder = Holder.objects.filter(person=person).select_related("person").first()
     if holder is None:
         raise Http404
@@ -119,7 +113,7 @@ def _do(what: str, row: Help, form: TimesForm, by: Viewer) -> None:
 def own_help(request: Request, uuid: UUID) -> HttpResponse:
     """One help of hers: the helper says when it was, the one served says that it was so."""
     viewer = request.viewer
-    person = _self(viewer)
+    person = herself(viewer)
     row = gate.get(helps.of_person(viewer.person), viewer, "read", uuid=uuid)
     form = TimesForm.of(row, request.POST if "day" in request.POST else None)
     objection = ObjectionForm(request.POST if request.POST.get("do") == "object" else None)

@@ -17,6 +17,7 @@ from mulin.apps.timebank.queries.people import bearing, own_card, relative
 from mulin.core.gate import PASSER_BY
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
+from mulin.core.people.queries import herself
 from mulin.core.submit import status, submit
 
 
@@ -47,8 +48,8 @@ def _do(what: str, person: Person, form: MoveForm, request: Request) -> str:
 def use(request: Request, what: str) -> HttpResponse:
     """One thing she wants done with her hours."""
     viewer = request.viewer
-    person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
-    if person is None or what not in OWN:
+    person = herself(viewer)
+    if what not in OWN:
         raise Http404
     form = MoveForm(what, request.POST or None, own=True)
     if request.method == "POST" and form.is_valid():

@@ -24,6 +24,7 @@ from mulin.core.access.naming import fields, names_for_her
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
+from mulin.core.people.queries import herself
 from mulin.core.records.days import local_day
 from mulin.core.submit import status, submit
 
@@ -45,9 +46,7 @@ def looks(request: Request) -> HttpResponse:
 def looks_sheet(request: Request) -> HttpResponse:
     """The same in large print."""
     viewer = request.viewer
-    person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
-    if person is None:
-        raise Http404
+    person = herself(viewer)
     return looks_paper.sheet(person, now=timezone.now())
 
 
