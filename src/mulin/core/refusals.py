@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 from django.utils.functional import Promise
+from django.utils.translation import gettext as _
 
 
 class Refusal(Exception):  # noqa: N818 - named by what it is
@@ -21,6 +22,13 @@ def need(condition: object, why: str | Promise) -> None:
     """Insist; rules are asked for every entry of a thread, so `why` is best a lazy text, translated when it is said."""
     if not condition:
         raise Refusal(str(why))
+
+
+def at_most(text: str, most: int) -> str:
+    """The text, which is refused when it has more signs than that."""
+    if len(text) > most:
+        raise Refusal(_("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": most, "now": len(text)})
+    return text
 
 
 @dataclass

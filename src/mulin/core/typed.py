@@ -10,6 +10,7 @@ import re
 import unicodedata
 from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
 from functools import lru_cache
+from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from django.utils.functional import Promise
@@ -234,3 +235,11 @@ def whole(text: str) -> int:
     if not _WHOLE.fullmatch(written):
         raise _refuse(_("“%(text)s”不是整数。请只写数字，像 12 这样。"), text)
     return int(written.partition(".")[0].replace(",", ""))
+
+
+def as_uuid(text: str) -> UUID | None:
+    """The uuid that a button or an address carries; None for any other text."""
+    try:
+        return UUID(text)
+    except ValueError:
+        return None

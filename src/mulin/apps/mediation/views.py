@@ -21,7 +21,7 @@ from mulin.apps.mediation.policies import VERB
 from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.gate import Viewer
-from mulin.core.meetings.queries.identity import UNREGISTERED
+from mulin.core.meetings.queries.identity import unregistered
 from mulin.core.meetings.views.asked import ROWS, WRONG, done, kept
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
@@ -63,9 +63,8 @@ NEXT = {
 
 def _party(form: Form, name: str, by: Viewer) -> Person | str:
     typed: str = form.cleaned_data[name]
-    for mark in (UNREGISTERED, "not registered"):
-        if mark in typed:
-            return typed.partition(mark)[0].rstrip(" （(，,“")
+    if (stranger := unregistered(typed)) is not None:
+        return stranger
     return person_lookup.named(form, name, by)
 
 

@@ -139,9 +139,7 @@ class IssueCardForm(OnceForm):
     )
 
 
-class StaffForm(WithPlaces, OnceForm):
-    """A new worker."""
-
+class _LoginForm(OnceForm):
     display_name = forms.CharField(label=_("姓名"), max_length=120)
     username = forms.CharField(
         label=_("登录名"),
@@ -149,6 +147,11 @@ class StaffForm(WithPlaces, OnceForm):
         max_length=60,
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "none", "spellcheck": "false"}),
     )
+
+
+class StaffForm(WithPlaces, _LoginForm):
+    """A new worker."""
+
     place = forms.ModelChoiceField(
         label=_("在哪里工作"), queryset=Place.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
     )
@@ -168,16 +171,9 @@ class KeyForm(OnceForm):
     field_order = ["name", "scope"]
 
 
-class UnitForm(OnceForm):
+class UnitForm(_LoginForm):
     """A new login of a unit."""
 
-    display_name = forms.CharField(label=_("姓名"), max_length=120)
-    username = forms.CharField(
-        label=_("登录名"),
-        help_text=_("2 到 40 个字母、数字或汉字。"),
-        max_length=60,
-        widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "none", "spellcheck": "false"}),
-    )
     group = forms.ModelChoiceField(
         label=_("单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
     )

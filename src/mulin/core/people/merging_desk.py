@@ -23,6 +23,7 @@ from mulin.core.places.models import Kind
 from mulin.core.places.queries import communities, community_path, full_address
 from mulin.core.refusals import attempt
 from mulin.core.submit import press, status
+from mulin.core.typed import as_uuid
 
 FOUND = 20
 SHORTEST = 7  # digits of a telephone number
@@ -33,13 +34,6 @@ def _editable(viewer: Viewer, uuid: Any) -> Person:
     person = gate.get(Person.objects.select_related("place"), viewer, "read", uuid=uuid)
     gate.need(viewer, "people.edit", person)
     return person
-
-
-def _uuid(text: str) -> UUID | None:
-    try:
-        return UUID(text)
-    except ValueError:
-        return None
 
 
 @page(verb="people.edit")
@@ -53,7 +47,7 @@ def alike(request: Request) -> HttpResponse:
 @page(verb="people.edit", get=False, post=True)
 def different(request: Request, uuid: UUID) -> HttpResponse:
     """Two people, not one: they are not shown again."""
-    one, other = _editable(request.viewer, uuid), _editable(request.viewer, _uuid(request.POST.get(OTHER, "")))
+    one, other = _editable(request.viewer, uuid), _editable(request.viewer, as_uuid(request.POST.get(OTHER, "")))
     with press(request, messages.WARNING):
         actions.say_different(one=one, other=other, by=request.viewer, now=timezone.now())
         messages.success(request, _("记下了，这是两个人，以后不再问。"))
@@ -65,7 +59,7 @@ def same(request: Request, uuid: UUID) -> HttpResponse:
     """Find the second record of somebody, compare the two, and merge them with one press."""
     viewer, person = request.viewer, _editable(request.viewer, uuid)
     asked = request.POST if request.method == "POST" else request.GET
-    chosen, words = _uuid(asked.get(OTHER, "")), request.GET.get("q", "")[:120]
+    chosen, words = as_uuid(asked.get(OTHER, "")), request.GET.get("q", "")[:120]
     if chosen is None:
         context = {"person": person, "words": words, "found": _found(person, words, viewer)}
         return render(request, "people/same.html", context)
@@ -153,7 +147,7 @@ def merges(person: Person) -> list[dict[str, Any]]:
 @page(verb="people.edit", get=False, post=True)
 def apart(request: Request, uuid: UUID) -> HttpResponse:
     """Undo the last merge of somebody's record, or only write down that she has left her second home."""
-    person, chosen = _editable(request.viewer, uuid), _uuid(request.POST.get(OTHER, ""))
+    person, chosen = _editable(request.viewer, uuid), as_uuid(request.POST.get(OTHER, ""))
     merge = Merge.objects.filter(other__uuid=chosen, other__merged_into=person).first() if chosen else None
     if merge is None:
         messages.warning(request, _("这两份登记已经分开了。"))

@@ -17,7 +17,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key, tidy
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import at_most
 from mulin.project.imports.fields import BOOKS, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
@@ -105,10 +105,7 @@ class BooksImport:
 
 
 def _short(text: str, most: int) -> str:
-    kept = tidy(text)
-    if len(kept) > most:
-        raise Refusal(_("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": most, "now": len(kept)})
-    return kept
+    return at_most(tidy(text), most)
 
 
 def _title(text: str) -> str:

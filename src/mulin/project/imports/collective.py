@@ -25,7 +25,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key, tidy
 from mulin.core.places.queries import community_path
 from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, at_most, need
 from mulin.project.imports import collective_words as words
 from mulin.project.imports import totals
 from mulin.project.imports.atlas import Atlas
@@ -60,9 +60,7 @@ def remarks(whole: Sheet, mapped: Mapped) -> list[str]:
 
 
 def _short(text: str, most: int) -> str:
-    if len(kept := tidy(text)) > most:
-        raise Refusal(_("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": most, "now": len(kept)})
-    return kept
+    return at_most(tidy(text), most)
 
 
 def _unless_empty(row: Row, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:

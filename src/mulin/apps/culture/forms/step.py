@@ -16,7 +16,7 @@ from mulin.core.access import person_lookup
 from mulin.core.fields import TokenField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
-from mulin.core.meetings.queries.identity import UNREGISTERED
+from mulin.core.meetings.queries.identity import UNREGISTERED, unregistered
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person
 from mulin.core.places.normal import name_key
@@ -57,9 +57,8 @@ class Names:
 
     def one(self, typed: str, *, strangers: bool) -> Person | str:
         """The resident, or the bare name: where it says so, or where nobody is found and `strangers` are expected."""
-        for mark in (UNREGISTERED, "not registered"):
-            if mark in typed:
-                return typed.partition(mark)[0].rstrip(" （(，,“")
+        if (stranger := unregistered(typed)) is not None:
+            return stranger
         if self.runs and (card := person_lookup.by_card(typed)):
             return card.person
         if self.searches:

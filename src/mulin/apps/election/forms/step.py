@@ -12,7 +12,7 @@ from mulin.apps.election.queries.file import File
 from mulin.core.access import person_lookup
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.meetings.queries.identity import UNREGISTERED
+from mulin.core.meetings.queries.identity import unregistered
 
 WHO = _("姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”")
 
@@ -54,9 +54,8 @@ class StepForm(TokenForm):
     def meant(self, name: str) -> Who:
         """Who is meant by a field; where that is not certain, the form asks."""
         typed: str = self.cleaned_data[name]
-        for mark in (UNREGISTERED, "not registered"):
-            if mark in typed:
-                return typed.partition(mark)[0].rstrip(" （(，,“")
+        if (stranger := unregistered(typed)) is not None:
+            return stranger
         return person_lookup.named(self, name, self.viewer)
 
     def arguments(self) -> dict[str, Any]:

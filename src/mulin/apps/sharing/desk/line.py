@@ -10,7 +10,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from urllib.parse import urlencode
-from uuid import UUID
 
 from django.contrib import messages
 from django.core import signing
@@ -29,6 +28,7 @@ from mulin.core.people.models import Person
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
 from mulin.core.submit import status
+from mulin.core.typed import as_uuid
 
 AT_THE_COUNTER = timedelta(minutes=3)
 
@@ -127,7 +127,7 @@ class Counter:
     def press(self, scans: list[str]) -> None:
         """Take the scans in their order, up to the first that needs an answer. Nothing at all ends with the reader."""
         sent = self.request.POST
-        if chosen := _uuid(sent.get("copy", "")):
+        if chosen := as_uuid(sent.get("copy", "")):
             copy = Copy.objects.select_related("item").filter(uuid=chosen).first()
             if copy is None:
                 raise Http404
@@ -154,12 +154,6 @@ def box_said(box: Box, count: int) -> str:
     if box.sent_at:
         return _("书箱送出了：%(count)s 本，去%(target)s。") % facts
     return _("书箱在这里了：%(count)s 本，都可以借。") % facts
-
-
-def _uuid(text: str) -> UUID | None:
-    with suppress(ValueError):
-        return UUID(text)
-    return None
 
 
 @page(signed_in=True, post=True)
@@ -193,7 +187,7 @@ def line(request: Request) -> HttpResponse:
         "wrong": wrong,
         "today": local_day(now),
         "hers": loans.firsts(hers.order_by("-out_at", "due_on")) if counter.reader else [],
-        "look": _uuid(request.GET.get("look", "")),
+        "look": as_uuid(request.GET.get("look", "")),
         "piles": [] if counter.reader else loans.counted(station, local_day(now)),
         "boxes": []
         if counter.reader

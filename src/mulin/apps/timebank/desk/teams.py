@@ -30,6 +30,7 @@ from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
 from mulin.core.saving import saved
 from mulin.core.submit import status
+from mulin.core.typed import as_uuid
 
 ROWS = 25
 
@@ -64,8 +65,8 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
     if request.method == "POST":
         try:
             if "leave" in request.POST:
-                person = Person.objects.filter(uuid=_uuid(request.POST["leave"])).first()
-                if person is not None:
+                leaving = as_uuid(request.POST["leave"])
+                if leaving and (person := Person.objects.filter(uuid=leaving).first()):
                     groups.leave(group=row, person=person, by=viewer, now=now)
             elif form.is_valid():
                 groups.join(group=row, person=named(form, "name", viewer), by=viewer, now=now)
@@ -95,11 +96,3 @@ def team_pdf(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get(_teams(viewer), viewer, "read", uuid=uuid)
     names = [member.person.name for member in members(row, today, viewer=viewer)]
     return shared_paper.team(row, names, today=today)
-
-
-def _uuid(text: str) -> UUID:
-    """As it was pressed; nobody's when it is none."""
-    try:
-        return UUID(text)
-    except ValueError:
-        return UUID(int=0)

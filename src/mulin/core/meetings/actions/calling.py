@@ -33,7 +33,7 @@ from mulin.core.records.days import local_day
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import parse
 from mulin.core.records.writing import Writer, writing
-from mulin.core.refusals import Changed, Refusal
+from mulin.core.refusals import Changed, Refusal, at_most
 
 LONGEST_TITLE, LONGEST_ROOM, LONGEST_TEXT = 120, 80, 20_000
 SAID_YES = (Answer.COMES, Answer.SENDS)
@@ -45,17 +45,13 @@ def line(text: str, most: int, missing: str) -> str:
     kept = tidy(text)
     if not kept:
         raise Refusal(missing)
-    if len(kept) > most:
-        raise Refusal(_("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": most, "now": len(kept)})
-    return kept
+    return at_most(kept, most)
 
 
 def paragraphs(text: str, most: int = LONGEST_TEXT) -> str:
     """A longer text as it may be stored."""
     kept = text.replace("\x00", "").replace("\r\n", "\n").strip().encode("utf-8", "ignore").decode("utf-8")
-    if len(kept) > most:
-        raise Refusal(_("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": most, "now": len(kept)})
-    return kept
+    return at_most(kept, most)
 
 
 def open_thread(

@@ -44,6 +44,14 @@ def _without_remarks(line: str, viewer: Viewer) -> str:
     return " ".join([*names, *door]) if len(names) == 1 else line
 
 
+def unregistered(typed: str) -> str | None:
+    """The name of somebody who was typed as not registered, in either language; None for any other text."""
+    for mark in (UNREGISTERED, "not registered"):
+        if mark in typed:
+            return typed.partition(mark)[0].rstrip(" （(，,“")
+    return None
+
+
 def resident(line: str, meeting: Meeting, viewer: Viewer) -> Person | None:
     """The resident whom a name, or a name and a door, means; None where nobody there has the name."""
     if UNREGISTERED in line:
