@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import shutil
 import sqlite3
 import subprocess
 from collections.abc import Callable, Iterator
@@ -279,9 +278,3 @@ def _attachments() -> Iterator[str]:
             seen[name] = total.hexdigest()
         if seen[name] != wanted:
             yield f"{number} 的附件 {name} 不见了或者不是原样，别的照常恢复。 An attachment is missing or changed."
-
-
-def forget(home: Path) -> None:
-    """Throw away what a restore that failed has written."""
-    connection.close()
-    shutil.rmtree(home, ignore_errors=True)

@@ -1,13 +1,11 @@
 """Every spreadsheet that comes in is read here, for the desk and the command alike."""
 
 from mulin.project.spreadsheet.encoding import BROKEN
-from mulin.project.spreadsheet.named import Row, rows
 from mulin.project.spreadsheet.reading import (
     ALL_BYTES,
     ALL_ROWS,
     LONGEST_CELL,
     MOST_BYTES,
-    WEB_ROWS,
     read,
     sheets,
     texts,
@@ -20,15 +18,12 @@ __all__ = [
     "BROKEN",
     "LONGEST_CELL",
     "MOST_BYTES",
-    "WEB_ROWS",
     "BadTable",
     "Cell",
     "Line",
-    "Row",
     "Sheet",
     "WhichSheet",
     "read",
-    "rows",
     "sheets",
     "texts",
 ]

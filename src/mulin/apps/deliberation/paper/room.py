@@ -13,8 +13,6 @@ from mulin.core.meetings.rules.wording import speech_minutes
 from mulin.engines import typeset
 from mulin.engines.typeset.ballot import LONGEST_MOTION
 
-TO_A_PAGE = {"slips": 4, "ballots": 8}
-
 
 def slips(shown: Shown, frame: Frame, *, count: int) -> list[typeset.SmallForm]:
     """Slips to ask for the floor, numbered in the order in which they are given out."""

@@ -15,25 +15,6 @@ from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal, need
 
 EXPLAINED = "explained"  # of a matter: closed because it cannot be done, so its open duties are neither done nor owed
-VERBS = frozenset(
-    {
-        "resolution_passed",
-        "duty_set",
-        "duty_struck",
-        "duty_put_off",
-        "resolution_posted",
-        "resolution_in_force",
-        "duty_done",
-        "duty_kept",
-        "duty_detached",
-        "objection_raised",
-        "objection_answered",
-        "matter_delivered",
-        "matter_closed",
-        "matter_reopened",
-        "resolution_revoked",
-    }
-)
 
 
 @dataclass(frozen=True)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from datetime import datetime
 
 import numpy as np
@@ -39,13 +38,3 @@ def behind(ground: Ground, now: datetime) -> NDArray[np.int64]:
         cache.set(KEY, known, SECONDS)
     nobody = [0] * (UNKNOWN + 1)
     return np.array([known.get(path, nobody) for path in ground.buildings], np.int64).reshape(-1, UNKNOWN + 1)
-
-
-def without_a_building(ground: Ground) -> Counter[str]:
-    """How many people the circle cannot see, by community: their building has no point on the map."""
-    known: dict[str, list[int]] = cache.get(KEY) or {}
-    lost: Counter[str] = Counter()
-    for path, counts in known.items():
-        if path not in ground.number:
-            lost["/".join(path.split("/")[:2]) + "/"] += sum(counts)
-    return lost

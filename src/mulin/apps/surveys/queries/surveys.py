@@ -25,7 +25,6 @@ from mulin.core.gate import Viewer
 from mulin.core.records import way_back
 from mulin.core.refusals import Refusal
 
-APART = SurveyAnswer.Door.OPEN
 FINAL = "survey_final"
 
 

@@ -11,7 +11,7 @@ from mulin.core.gate import PASSER_BY
 from mulin.core.places.geometry import Point, contains, read_shape
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normal import name_key
-from mulin.core.places.queries import by_address, communities, community_of, full_address
+from mulin.core.places.queries import by_address, communities, full_address
 
 AROUND = 10_000  # units of 1e-7 degree: about a hundred metres
 _BESIDE = re.compile(r"(?:的?(?:门口|门前|楼下|楼道里?|楼顶|电梯里?))$")  # still that house
@@ -79,8 +79,3 @@ def locate(street: Place, *, point: Point | None, address: str, address_id: str)
     if point is not None:
         return street, Sure.PLACE if _around(point, [street]) else Sure.OUTSIDE
     return street, Sure.UNKNOWN
-
-
-def public_home(place: Place) -> Place:
-    """What may be said in public of where something is: the community, as on the page of a matter."""
-    return community_of(place.path) or place

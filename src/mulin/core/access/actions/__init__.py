@@ -1,8 +1,8 @@
 """Everything about signing in that changes something: logins, roles, passwords, cards, links, looks."""
 
-from mulin.core.access.actions.cards import IssuedCard, issue_card, revoke_card, sign_in_by_card, unlock_card
-from mulin.core.access.actions.keys import MadeKey, make_key, revoke_key
-from mulin.core.access.actions.links import MadeLink, make_unit_link, use_unit_link
+from mulin.core.access.actions.cards import issue_card, revoke_card, sign_in_by_card, unlock_card
+from mulin.core.access.actions.keys import make_key, revoke_key
+from mulin.core.access.actions.links import make_unit_link, use_unit_link
 from mulin.core.access.actions.logins import (
     create_staff_login,
     create_unit_login,
@@ -10,7 +10,7 @@ from mulin.core.access.actions.logins import (
     enable_login,
     link_resident,
 )
-from mulin.core.access.actions.looks import let_go, look, seal_looks, seal_looks_until
+from mulin.core.access.actions.looks import look, seal_looks, seal_looks_until
 from mulin.core.access.actions.passwords import give_first_password, set_password, sign_in_by_password
 from mulin.core.access.actions.roles import end_role, grant_role
 from mulin.core.access.actions.second import begin_second_factor, prove_second_factor, reset_second_factor
@@ -18,9 +18,6 @@ from mulin.core.access.actions.standing_in import back_again, stand_in
 from mulin.core.access.sessions import step_into
 
 __all__ = [
-    "IssuedCard",
-    "MadeKey",
-    "MadeLink",
     "back_again",
     "begin_second_factor",
     "create_staff_login",
@@ -31,7 +28,6 @@ __all__ = [
     "give_first_password",
     "grant_role",
     "issue_card",
-    "let_go",
     "link_resident",
     "look",
     "make_key",

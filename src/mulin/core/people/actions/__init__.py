@@ -12,12 +12,11 @@ from mulin.core.people.actions.delegations import delegate, end_delegation
 from mulin.core.people.actions.many import Listed, register_many
 from mulin.core.people.actions.merging import leave_second_home, merge_people, say_different, take_apart
 from mulin.core.people.actions.moving import mark_left, move, stay
-from mulin.core.people.actions.registering import Found, add_person, edit_person, find_or_add, person_version
+from mulin.core.people.actions.registering import add_person, edit_person, find_or_add, person_version
 from mulin.core.people.actions.rights import FIELDS, Wrong, ask, correct, erase, give_copy, refuse
 
 __all__ = [
     "FIELDS",
-    "Found",
     "Listed",
     "Wrong",
     "add_person",
