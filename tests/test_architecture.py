@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from graphlib import TopologicalSorter
 from itertools import pairwise
 from pathlib import Path
 from urllib.parse import unquote
 
+import grimp
 import pytest
 from django.apps import apps
 from django.db.models import Model
@@ -167,6 +169,14 @@ def sources(*suffixes: str) -> list[Path]:
 def test_layers_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)
     assert lint_imports(no_cache=True) == 0
+
+
+def test_no_modules_import_each_other_in_a_circle() -> None:
+    """Imports inside functions count; those that only a type checker follows do not."""
+    graph = grimp.build_graph("mulin", exclude_type_checking_imports=True, cache_dir=None)
+    imported = {module: graph.find_modules_directly_imported_by(module) for module in graph.modules}
+    assert imported["mulin.core.submit"]
+    TopologicalSorter(imported).prepare()  # its CycleError names the modules
 
 
 def test_foreign_key_of_an_app_goes_only_to_itself_or_core_or_voice() -> None:

@@ -10,6 +10,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NoReturn
 
+from django.db import Error as DatabaseError
+
 from mulin import __version__
 from mulin.project import faults, migrating, reindexing, steward
 from mulin.project.backup import command as backup
@@ -143,6 +145,10 @@ def main(argv: Sequence[str] | None = None) -> int:
         if os.environ.get("MULIN_TRACEBACK") == "1":
             raise
         known = faults.explain(fault)
+        if not known and isinstance(fault, DatabaseError):
+            from mulin.project.serving import obstacles  # noqa: PLC0415 - Django is set up by now
+
+            known = obstacles.explain(fault)
         sys.stderr.write(f"{faults.redact(known or faults.unexpected(fault), words)}\n")
         return 2 if known else 1  # after 2 systemd does not try again
     return status

@@ -11,8 +11,6 @@ from pathlib import Path
 from urllib.parse import unquote
 
 from django.core.exceptions import ImproperlyConfigured
-from django.db import Error as DatabaseError
-from django.db import InterfaceError, OperationalError
 
 from mulin.project.backup.refusals import WHY, Unusable
 from mulin.project.ready import NotReady
@@ -69,7 +67,7 @@ def disk_is_full(error: BaseException) -> bool:
 
 
 def explain(fault: Exception) -> str:
-    """What happened and what to do; empty when the fault is in the program."""
+    """What happened and what to do; empty for a fault of the program, and for most of the database."""
     from mulin.core.refusals import Refusal  # noqa: PLC0415 - most commands end well
 
     if isinstance(fault, NotReady | Unusable | Refusal | ImproperlyConfigured):
@@ -80,14 +78,7 @@ def explain(fault: Exception) -> str:
         return (
             f"{fault.filename} 用不了：{WHY.get(fault.errno or 0, fault.strerror)}。 Cannot use it: {fault.strerror}."
         )
-    if not isinstance(fault, DatabaseError):
-        return ""
-    from mulin.project.serving import obstacles  # noqa: PLC0415 - Django is set up by now
-
-    # Django raises its own error while it handles the refusal to make the table of migrations
-    named = [said for one in (fault, fault.__context__) if one and (said := of_database(one)) != UNREACHABLE]
-    lost = UNREACHABLE if isinstance(fault, OperationalError | InterfaceError) else ""
-    return named[0] if named else obstacles.of_database() or lost
+    return ""
 
 
 def unexpected(fault: Exception) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.apps import apps
 from django.conf import settings
-from django.db import DatabaseError, connection
+from django.db import DatabaseError, Error, InterfaceError, OperationalError, connection
 from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.recorder import MigrationRecorder
@@ -56,6 +56,15 @@ def of_database() -> str:
     except DatabaseError as error:
         return faults.of_database(error)
     return BEHIND.format(n=steps) if steps else ""
+
+
+def explain(fault: Error) -> str:
+    """What the database's error says, or else what is the matter with it; empty when the fault is in the program."""
+    # Django raises its own error while it handles the refusal to make the table of migrations
+    for one in (fault, fault.__context__):
+        if one and (said := faults.of_database(one)) != faults.UNREACHABLE:
+            return said
+    return of_database() or (faults.UNREACHABLE if isinstance(fault, OperationalError | InterfaceError) else "")
 
 
 def obstacle() -> str:
