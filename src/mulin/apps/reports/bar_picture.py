@@ -15,13 +15,7 @@ LINE = 4
 
 
 def png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
-    """Each row's name, its bar and its figure; a bar is filled, or only outlined where it is there for comparison.
-
-    Raises
-    ------
-    NoFont
-        The machine has no Chinese typeface.
-    """
+    """Each row's name, its bar and its figure; a bar is filled, or only outlined where it is there for comparison."""
     path, face = FontBook.of_machine().files("sans")[0]
     font = ImageFont.truetype(path, LETTER, index=face)
     longest = max(font.getlength(name) for name, _n, _filled in rows)

@@ -99,13 +99,7 @@ def edit_group(
     answers: bool | None = None,
     based_on: str = "",
 ) -> Group:
-    """Correct names, telephone, hours, and whether it answers for matters. Writes no register entry.
-
-    Raises
-    ------
-    Changed
-        Somebody changed it after `based_on` was read.
-    """
+    """Correct names, telephone, hours, and whether it answers for matters. Writes no register entry."""
     need_at(by, "places.edit", group.place_path)
     kept = clean_name(name, LONGEST_NAME)
     with transaction.atomic():

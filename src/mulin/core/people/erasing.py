@@ -28,11 +28,7 @@ class Forgotten:
 def forget(*, person: Person, by: Viewer, now: datetime) -> list[Forgotten]:
     """Let every part forget her, in one transaction, and clean the search index and the file after it.
 
-    Raises
-    ------
-    Refusal
-        A part cannot: she works here, for instance, and has to be released first.
-
+    A part may refuse: she works here, for instance, and has to be released first.
     """
     with transaction.atomic():
         row = Person.records.select_for_update().get(pk=person.pk)

@@ -197,11 +197,6 @@ def rename(
     """Give a place another name; what else is not given stays. Only a compound has an `estate`. Writes no entry.
 
     The code stays: numbers begin with it.
-
-    Raises
-    ------
-    Changed
-        Somebody changed it after `based_on` was read.
     """
     need_at(by, "places.edit", place.path)
     kept = clean_name(name)
@@ -229,13 +224,7 @@ def place_on_map(
     shape: str = "",
     based_on: str = "",
 ) -> Place:
-    """Put a place on the map, or take it off. Writes no entry.
-
-    Raises
-    ------
-    Changed
-        Somebody changed it after `based_on` was read.
-    """
+    """Put a place on the map, or take it off. Writes no entry."""
     need_at(by, "places.edit", place.path)
     check_point(lat_e7, lon_e7)
     outline = geometry.clean_shape(shape)

@@ -132,13 +132,7 @@ def clean(data: bytes) -> tuple[bytes, str, int | None, int | None]:
 def keep(
     thread: Thread, data: bytes, *, role: str, audience: str = Attachment.STAFF, caption: str = "", now: datetime
 ) -> Attachment:
-    """Clean and store a file of a thread; the caller names its SHA-256 in an entry.
-
-    Raises
-    ------
-    BadFile
-        It cannot be kept.
-    """
+    """Clean and store a file of a thread; the caller names its SHA-256 in an entry."""
     stored, content_type, width, height = clean(data)
     name = uuid.uuid4()
     path = f"{name.hex[:2]}/{name.hex}{'.pdf' if content_type == 'application/pdf' else '.jpg'}"

@@ -92,15 +92,7 @@ def _write(writer: Writer, rows: Sequence[Money]) -> None:
 
 
 def record_all(sums: Iterable[tuple[Thread, Sum]], *, by: Viewer, now: datetime, key: str = "") -> list[Money]:
-    """Write lines of any threads at once, with one entry for each thread; a second press of the button gives none.
-
-    Raises
-    ------
-    Refusal
-        A sum is not above nought, or real and dated after today.
-    BadFile
-        A receipt cannot be kept.
-    """
+    """Write lines of any threads at once, with one entry for each thread; a second press of the button gives none."""
     listed, today = list(sums), local_day(now)
     for _thread, one in listed:
         need(0 < one.fen <= costs.LARGEST, _("金额要大于零，最多十亿元。"))

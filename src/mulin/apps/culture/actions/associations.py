@@ -129,13 +129,7 @@ def version(row: Association) -> str:
 
 
 def describe(*, number: str, about: About, by: Viewer, now: datetime, based_on: str = "") -> None:
-    """Say anew what it does and how it is reached. What was filed (name, kind, field) only the sub-district changes.
-
-    Raises
-    ------
-    Changed
-        Somebody else did after the form was opened.
-    """
+    """Say anew what it does and how it is reached. What was filed (name, kind, field) only the sub-district changes."""
     with writing(by=by, now=now) as writer:
         row = take(number, by)
         _open(row)

@@ -106,13 +106,7 @@ def version(row: Lesson) -> str:
 
 
 def save(*, number: str, words: Words, by: Viewer, now: datetime, based_on: str = "") -> None:
-    """Write the draft differently.
-
-    Raises
-    ------
-    Changed
-        Somebody else did after the form was opened.
-    """
+    """Write the draft differently."""
     with writing(by=by, now=now) as writer:
         row = draft(number, by)
         if based_on and based_on != version(row):

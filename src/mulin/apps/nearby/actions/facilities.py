@@ -75,13 +75,7 @@ def add_facility(*, said: Facts, by: Viewer, now: datetime, key: str = "") -> Fa
 
 
 def change_facility(*, facility: Facility, said: Facts, by: Viewer, now: datetime, based_on: str = "") -> Facility:
-    """Say something else of a facility; nothing happens when nothing changes.
-
-    Raises
-    ------
-    Changed
-        Somebody changed it after `based_on` was read.
-    """
+    """Say something else of a facility; nothing happens when nothing changes."""
     need_at(by, VERB, facility.place_path)
     need_at(by, VERB, said.place_path)
     with acting(facility.place_path, by=by, now=now) as acts:

@@ -37,11 +37,6 @@ def choose(
     """Make the four choices; the same ones again change nothing.
 
     `based_on` is the version the choosers saw, 0 for none; None where nobody else can have chosen.
-
-    Raises
-    ------
-    Changed
-        Somebody else has chosen since.
     """
     need_at(by, VERB, place.path)
     try:

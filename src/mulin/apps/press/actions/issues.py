@@ -136,13 +136,7 @@ def _ask(issue: Issue, by: Viewer, now: datetime) -> Job:
 
 
 def change(*, uuid: UUID, slot: UUID, edit: Edit, version: int, by: Viewer, now: datetime, site: str = "") -> Slot:
-    """Decide about a piece: rewrite, weigh, pin to a page, insist on it, or leave it out.
-
-    Raises
-    ------
-    Changed
-        Somebody else decided about this piece meanwhile.
-    """
+    """Decide about a piece: rewrite, weigh, pin to a page, insist on it, or leave it out."""
     with transaction.atomic():
         issue = _take(uuid, by)
         row = locked(Slot, uuid=slot)

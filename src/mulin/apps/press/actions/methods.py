@@ -107,8 +107,6 @@ def change(*, number: str, card: Card, based_on: int, by: Viewer, now: datetime)
     ------
     Changed
         Somebody else wrote in it after the form was opened; `based_on` is the revision she saw.
-    Http404
-        There is none, or the actor may not write it (once it is shown: may not publish there).
     """
     rules.check(card)
     with writing(by=by, now=now) as writer:

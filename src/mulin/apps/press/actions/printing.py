@@ -63,13 +63,7 @@ def _need_fit_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
 
 
 def print_issue(*, uuid: UUID, version: int, by: Viewer, now: datetime) -> Issue:
-    """Publish the pages as they were seen; `version` is that of the pages the editor looked at.
-
-    Raises
-    ------
-    Changed
-        Somebody changed something since.
-    """
+    """Publish the pages as they were seen; `version` is that of the pages the editor looked at."""
     seen = Issue.objects.select_related("place").get(uuid=uuid)
     gate.need(by, PUBLISH, seen)
     large = large_print(seen, queries.paper(seen, now))

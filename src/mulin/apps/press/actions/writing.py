@@ -117,13 +117,7 @@ def begin(*, said: Wording, place: Place, by: Viewer, now: datetime, key: str = 
 
 
 def _changed(article: Article, said: Wording, based_on: int) -> bool:
-    """Put the words in; whether they differ from what stood there.
-
-    Raises
-    ------
-    Changed
-        Somebody else wrote in it after the form was opened.
-    """
+    """Put the words in; whether they differ from what stood there."""
     before = (article.words, article.expire_at)
     _put(article, said)
     if (article.words, article.expire_at) == before:
@@ -154,13 +148,7 @@ def save(*, uuid: UUID, said: Wording, based_on: int, by: Viewer, now: datetime)
 
 
 def correct(*, uuid: UUID, said: Wording, correction: str, based_on: int, by: Viewer, now: datetime) -> Article:
-    """Put a published article right; what was wrong is said at the article, for everybody and for good.
-
-    Raises
-    ------
-    Changed
-        Somebody else put it right after the form was opened.
-    """
+    """Put a published article right; what was wrong is said at the article, for everybody and for good."""
     correction = " ".join(correction.split())
     if not correction:
         raise Refusal(_("请写明更正了什么，读者会在文章下面看到。"))

@@ -14,13 +14,7 @@ GROUPS = ("logo", "paper", "wall", "house", "stairs", "street")  # a PDF each, s
 
 @cache
 def types() -> identity.Type:
-    """The machine's faces, opened once in a process.
-
-    Raises
-    ------
-    NoFont
-        There is no Chinese typeface.
-    """
+    """The machine's faces, opened once in a process."""
     book = typeset.FontBook.of_machine()
     serif, bold, plain = (book.files(*each) for each in (("serif", 700), ("sans", 700), ("sans", 400)))
     return identity.Type(identity.Letters(serif), identity.Letters(bold), identity.Letters(plain))

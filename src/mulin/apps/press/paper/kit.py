@@ -14,13 +14,7 @@ from mulin.engines import identity
 
 
 def parcel(place: Place, link: str, now: datetime) -> bytes:
-    """The ZIP of a community; `link` is the address its notice board leads to.
-
-    Raises
-    ------
-    NoFont
-        The machine has no Chinese typeface.
-    """
+    """The ZIP of a community; `link` is the address its notice board leads to."""
     face, reached = face_of(place), contact(place, link)
     drawings = identity.kit(
         face,

@@ -23,13 +23,7 @@ def _note(day: str, credit: str = "") -> str:
 
 
 def drawn(sign: Sign, now: datetime) -> identity.Drawing:
-    """The panel with today's minutes.
-
-    Raises
-    ------
-    NoFont
-        The machine has no Chinese typeface.
-    """
+    """The panel with today's minutes."""
     known = ground(now)
     if known is None:
         raise Refusal(_("还没有路网，算不出要走几分钟。"))

@@ -93,13 +93,7 @@ def make(*, asking: Asking, place: Place, by: Viewer, now: datetime, key: str = 
 
 
 def reword(*, number: str, asking: Asking, version: int, by: Viewer, now: datetime) -> Brief:
-    """Write it differently while it is a draft.
-
-    Raises
-    ------
-    Changed
-        Somebody else wrote it differently after the form was opened.
-    """
+    """Write it differently while it is a draft."""
     asking = _checked(asking)
     with writing(by=by, now=now) as writer:
         brief = _take(number, by, Brief.State.DRAFT)

@@ -18,13 +18,7 @@ from mulin.core.refusals import Changed, Refusal
 def write_note(
     *, month: Month, section: str, text: str, version: int, within: str, by: Viewer, now: datetime
 ) -> MonthNote:
-    """Write or rewrite the comment on one section; `version` is what the form was opened on, 0 for none.
-
-    Raises
-    ------
-    Changed
-        Somebody else wrote it after the form was opened.
-    """
+    """Write or rewrite the comment on one section; `version` is what the form was opened on, 0 for none."""
     if section not in SECTIONS or not by.can("office.see", within):
         raise Http404
     text = text.replace("\x00", "").strip()

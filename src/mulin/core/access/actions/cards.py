@@ -41,9 +41,6 @@ def issue_card(person: Person, *, by: Viewer, now: datetime, pin: str = "", key:
     ------
     BadPin
         Not six digits, or one that everybody tries first.
-    ShownOnce
-        The same form came twice.
-
     """
     need(by, "card.issue", person.place_path)
     chosen = tokens.read_pin(pin) if pin else tokens.new_pin()

@@ -31,9 +31,6 @@ def make_key(street: Place, *, name: str, scope: str, by: Viewer, now: datetime,
     ------
     BadLogin
         It has no name.
-    ShownOnce
-        The same form came twice.
-
     """
     need(by, "access.manage", street.path)
     name = " ".join(name.split())

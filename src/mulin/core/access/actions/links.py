@@ -35,9 +35,6 @@ def make_unit_link(group: Group, *, by: Viewer, now: datetime, key: str = "") ->
     ------
     BadLogin
         The group is no unit that answers, or has ended.
-    ShownOnce
-        The same form came twice.
-
     """
     need(by, "card.issue", group.place_path)
     if not group.answers or (group.ended_on is not None and group.ended_on < local_day(now)):

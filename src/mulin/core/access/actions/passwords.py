@@ -91,12 +91,6 @@ def give_first_password(login: Login, *, by: Viewer, now: datetime, key: str = "
     """Give a login a first password for paper: shown once, good for a week, changed at the first use.
 
     Also the way back for somebody who forgot hers. Every session of the login ends.
-
-    Raises
-    ------
-    ShownOnce
-        The same form came twice.
-
     """
     need_steward(by, login)
     if login.kind == Login.Kind.RESIDENT:

@@ -46,14 +46,7 @@ def waiting(by: Viewer) -> QuerySet[Login]:
 def give_first_passwords(
     logins: Sequence[Login], *, by: Viewer, now: datetime, key: str = ""
 ) -> list[tuple[Login, str]]:
-    """A first password for each, shown once; earlier slips stop working. Who chose her own meanwhile keeps it.
-
-    Raises
-    ------
-    ShownOnce
-        The same form came twice.
-
-    """
+    """A first password for each, shown once; earlier slips stop working. Who chose her own meanwhile keeps it."""
     for login in logins:
         need_steward(by, login)
     firsts = [tokens.new_first_password() for _login in logins]

@@ -227,11 +227,6 @@ def call(
     the notice has to hang anew, and whoever had said that she comes is asked again. After a sitting that had too few
     people this calls the next one. A meeting written down from paper may lie in the past. Where `room` is the name
     of a facility, the meeting takes that for `hours`.
-
-    Raises
-    ------
-    Changed
-        Somebody called it differently after `based_on` was read.
     """
     with transition(number, by=by, now=now, key=key) as held:
         meeting = held.meeting

@@ -22,11 +22,6 @@ def move(*, person: Person, to: Place, by: Viewer, now: datetime, based_on: str 
     """Let her live at another door, her number and name going with her; somebody who had left is back.
 
     Whoever registers people where she lived may hand her to any community; her door there is written by its own worker.
-
-    Raises
-    ------
-    Changed
-        Somebody changed her row after `based_on` was read.
     """
     if to.kind not in COMMUNITIES:
         need_at(by, "people.edit", to.path)
@@ -54,13 +49,7 @@ def stay(*, person: Person, by: Viewer, now: datetime) -> Person:
 
 
 def mark_left(*, person: Person, by: Viewer, now: datetime, on: date | None = None, based_on: str = "") -> Person:
-    """Write down that she moved away (or died: which of them is nobody's business here); her voices stay.
-
-    Raises
-    ------
-    Changed
-        Somebody changed her row after `based_on` was read.
-    """
+    """Write down that she moved away (or died: which of them is nobody's business here); her voices stay."""
     need_at(by, "people.edit", person.place_path)
     day = on or local_day(now)
     if day > local_day(now):

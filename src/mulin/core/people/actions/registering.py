@@ -157,14 +157,7 @@ def person_version(person: Person) -> str:
 
 
 def held(person: Person, based_on: str) -> Person:
-    """The person's row, locked, if it still is what the form showed.
-
-    Raises
-    ------
-    Changed
-        Somebody changed it after `based_on` was read.
-
-    """
+    """The person's row, locked, if it still is what the form showed."""
     row = Person.objects.select_for_update(no_key=True).get(pk=person.pk)
     if based_on and person_version(row) != based_on:
         raise Changed(_("您打开以后，有人改过这一位的登记。您写的还在，请对照新的内容再保存一次。"))
@@ -182,13 +175,7 @@ def edit_person(
     place: Place | None = None,
     based_on: str = "",
 ) -> Person:
-    """Correct name, year of birth, and, when given, telephone and where she lives.
-
-    Raises
-    ------
-    Changed
-        Somebody changed her row after `based_on` was read.
-    """
+    """Correct name, year of birth, and, when given, telephone and where she lives."""
     kept, year = clean_name(name, LONGEST_NAME), clean_birth_year(birth_year, now)
     number = None if phone is None else phones.clean(phone)
     with transaction.atomic():
