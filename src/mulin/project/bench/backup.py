@@ -13,6 +13,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from mulin.project.bench import Figure, Missing, Options
+from mulin.project.bench.cluster import database_url
 from mulin.project.bench.pages import town
 from mulin.project.bench.pages.town import FULL, QUICK, Size
 
@@ -24,11 +25,7 @@ def run(options: Options) -> Iterator[Figure]:
     """Build or find the town, then keep it, bring it back and drill, each as the command it is."""
     size, rounds = (QUICK, 1) if options.quick else (FULL, 3)
     with ExitStack() as stack:
-        url = ""
-        if options.database == "postgresql":
-            from mulin.project.bench.cluster import Server  # noqa: PLC0415 - only where PostgreSQL is measured
-
-            url = stack.enter_context(Server.started()).url
+        url = stack.enter_context(database_url(options))
         town.set_up(size, url)
         town.build_town(size)
         town.leave()

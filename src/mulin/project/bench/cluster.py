@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import quote
 
-from mulin.project.bench import Missing
+from mulin.project.bench import Missing, Options
 
 
 @dataclass
@@ -84,3 +84,15 @@ class Server:
             "pgbench", *where, "-n", "-c8", "-j2", f"-T{max(1, round(seconds))}", "-f", str(script), "postgres"
         )
         return float(told.split("tps = ")[1].split()[0])
+
+
+@contextmanager
+def database_url(options: Options, given: str = "") -> Iterator[str]:
+    """The DATABASE_URL to measure on: empty for SQLite, else the one given or that of a throw-away server."""
+    if options.database != "postgresql":
+        yield ""
+    elif given:
+        yield given
+    else:
+        with Server.started() as server:
+            yield server.url

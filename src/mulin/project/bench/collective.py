@@ -14,6 +14,7 @@ from typing import Any
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.rules.sharing import share_out
 from mulin.project.bench import Figure, Options, interleave
+from mulin.project.bench.cluster import database_url
 from mulin.project.bench.pages import town
 
 TITLE = "Collective assets: a sum shared among 5,000; 2,000 assets and 2,000 contracts read in; a village's board"
@@ -25,11 +26,7 @@ def run(options: Options) -> Iterator[Figure]:
     """Measure, in a database of its own."""
     yield from sharing(20 if options.quick else SUMS)
     with ExitStack() as stack:
-        url = ""
-        if options.database == "postgresql":
-            from mulin.project.bench.cluster import Server  # noqa: PLC0415
-
-            url = stack.enter_context(Server.started()).url
+        url = stack.enter_context(database_url(options))
         town.at(Path(stack.enter_context(tempfile.TemporaryDirectory())), url)
         from django.db import connection  # noqa: PLC0415
 

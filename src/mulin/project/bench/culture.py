@@ -16,6 +16,7 @@ from pathlib import Path
 from mulin.engines import sample
 from mulin.engines.sample.lots import SCRIPT
 from mulin.project.bench import Figure, Options
+from mulin.project.bench.cluster import database_url
 from mulin.project.bench.pages import town
 
 TITLE = "Culture: a draw of 10,000 checked by the printed script; a roll of 40 written; thirty phones watching a film"
@@ -27,11 +28,7 @@ def run(options: Options) -> Iterator[Figure]:
     rounds = 3 if options.quick else 9
     yield from draw(rounds)
     with ExitStack() as stack:
-        url = ""
-        if options.database == "postgresql":
-            from mulin.project.bench.cluster import Server  # noqa: PLC0415
-
-            url = os.environ.get("DATABASE_URL") or stack.enter_context(Server.started()).url
+        url = stack.enter_context(database_url(options, os.environ.get("DATABASE_URL", "")))
         town.at(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
         stack.callback(town.leave)
         from mulin.project.bench.pages import activities, phones  # noqa: PLC0415

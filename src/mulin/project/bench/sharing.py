@@ -9,6 +9,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from mulin.project.bench import Figure, Options
+from mulin.project.bench.cluster import database_url
 from mulin.project.bench.pages import town
 
 TITLE = "Sharing: importing 20,000 books; finding, lending and taking back with 50,000 residents"
@@ -17,11 +18,7 @@ TITLE = "Sharing: importing 20,000 books; finding, lending and taking back with 
 def run(options: Options) -> Iterator[Figure]:
     """Measure in a database of its own, which goes afterwards."""
     with ExitStack() as stack:
-        url = ""
-        if options.database == "postgresql":
-            from mulin.project.bench.cluster import Server  # noqa: PLC0415
-
-            url = os.environ.get("DATABASE_URL") or stack.enter_context(Server.started()).url
+        url = stack.enter_context(database_url(options, os.environ.get("DATABASE_URL", "")))
         town.at(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
         stack.callback(town.leave)
         from mulin.project.bench.pages import library  # noqa: PLC0415

@@ -9,10 +9,11 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import contextmanager
 from dataclasses import replace
 
 from mulin.project.bench import Figure, Options, peak_memory_mb
+from mulin.project.bench.cluster import database_url
 from mulin.project.bench.pages import town
 from mulin.project.bench.pages.town import FULL, QUICK, Size
 
@@ -40,14 +41,7 @@ def public_page(options: Options) -> Iterator[Figure]:
 @contextmanager
 def _standing(size: Size, options: Options) -> Iterator[None]:
     """Let the town stand in the database, built or found."""
-    with ExitStack() as stack:
-        url = ""
-        if options.database == "postgresql":
-            url = os.environ.get("DATABASE_URL", "")
-            if not url:
-                from mulin.project.bench.cluster import Server  # noqa: PLC0415
-
-                url = stack.enter_context(Server.started()).url
+    with database_url(options, os.environ.get("DATABASE_URL", "")) as url:
         town.set_up(size, url)
         town.build_town(size)
         town.working_copy(size)

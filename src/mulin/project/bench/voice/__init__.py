@@ -15,6 +15,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from mulin.project.bench import Figure, Missing, Options, cpu_s
+from mulin.project.bench.cluster import database_url
 from mulin.project.bench.pages import town
 
 TITLE = "voice: recording, listing, searching and grouping 10,000 and 100,000 voices, and how each grows"
@@ -38,11 +39,7 @@ def run(options: Options) -> Iterator[Figure]:
     """Let a town grow, and measure at each size."""
     sizes = QUICK if options.quick else (*SIZES, MILLION) if options.million else SIZES
     with ExitStack() as stack:
-        url = os.environ.get("DATABASE_URL", "") if options.database == "postgresql" else ""
-        if options.database == "postgresql" and not url:
-            from mulin.project.bench.cluster import Server  # noqa: PLC0415 - only where PostgreSQL is measured
-
-            url = stack.enter_context(Server.started()).url
+        url = stack.enter_context(database_url(options, os.environ.get("DATABASE_URL", "")))
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
         town.at(folder, url)
         try:
