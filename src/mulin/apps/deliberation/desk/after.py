@@ -29,22 +29,13 @@ from mulin.apps.deliberation.queries.after import After, after
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import procedures
+from mulin.core.meetings.views.asked import kept
 from mulin.core.pages import Request, page
 from mulin.core.submit import status, submit
 
 ROWS = 20
 FOLLOWING = {"talk": "council", "hearing": "council", "council": "appraisal"}
-
-
-def kept(request: Request, number: str) -> Meeting:
-    """The meeting of that number, for those who keep it."""
-    viewer = request.viewer
-    rows = Meeting.objects.select_related("thread", "place", "convenor")
-    row = gate.get(rows, viewer, "read", thread__number=number)
-    gate.need(viewer, "keep", row)
-    return row
 
 
 def _number(held: After) -> str:

@@ -11,7 +11,6 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.desk.after import kept
 from mulin.apps.deliberation.desk.sent import Choices
 from mulin.apps.deliberation.forms.room import NUMBERS, CorrectionForm
 from mulin.apps.deliberation.models import Count, Motion
@@ -19,6 +18,7 @@ from mulin.apps.deliberation.queries.meeting import record
 from mulin.apps.deliberation.rules import counting
 from mulin.core import gate
 from mulin.core.meetings.queries import OVER
+from mulin.core.meetings.views.asked import kept
 from mulin.core.pages import Request, page
 from mulin.core.records.writing import writing
 from mulin.core.refusals import attempt

@@ -15,6 +15,7 @@ from django.utils import timezone
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
+from mulin.core.meetings.views.asked import WRONG
 from mulin.core.pages import Request
 from mulin.core.submit import submit
 
@@ -22,7 +23,6 @@ Thing = TypeVar("Thing")
 Data = dict[str, Any]
 Sent = dict[str, Any]  # `data` and `files` of a form that was sent; empty for one that is only shown
 Show = Callable[[str, forms.Form, int], HttpResponse]
-WRONG = 422
 
 
 @dataclass(frozen=True)

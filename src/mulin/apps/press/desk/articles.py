@@ -31,7 +31,6 @@ from mulin.apps.press.queries import drafts, reading
 from mulin.apps.press.rules.notation import Known
 from mulin.apps.press.table import article_table
 from mulin.core import gate
-from mulin.core.access.naming import names
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import places_for
@@ -63,7 +62,6 @@ def desk(request: Request) -> HttpResponse:
         "past": [(code, State(code).label) for code in (State.WITHDRAWN, State.DROPPED)],
         "state": state,
         "page": shown,
-        "writers": names({row.made_by for row in shown}),
     }
     return render(request, "press/desk.html", context)
 
