@@ -7,6 +7,7 @@ that is an error, never "everything".
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from functools import cached_property
 from operator import attrgetter
 from typing import Any, Protocol, TypeVar
 
@@ -39,13 +40,18 @@ class Viewer:
     slips: frozenset[str] = field(default_factory=frozenset)
     home: str = field(default="", compare=False)  # the path of a resident's community, so that no page asks for it
 
+    @cached_property
+    def verbs(self) -> frozenset[str]:
+        """The verbs that hold at any place."""
+        return frozenset(grant.verb for grant in self.grants)
+
     def can(self, verb: str, path: str) -> bool:
         """Whether the verb holds at that place path."""
         return any(grant.verb == verb and path.startswith(grant.path) for grant in self.grants)
 
     def can_somewhere(self, verb: str) -> bool:
         """Whether the verb holds at any place."""
-        return any(grant.verb == verb for grant in self.grants)
+        return verb in self.verbs
 
     def scope(self, verb: str, column: str = "place_path", lookup: str = "startswith") -> Q:
         """The condition that a row's place path lies where the verb holds; `below` where the path's index is best."""

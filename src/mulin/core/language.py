@@ -22,24 +22,29 @@ def in_english() -> bool:
     return (get_language() or "").startswith("en")
 
 
+def local(moment: datetime) -> datetime:
+    """The moment in Shanghai. Mulin activates no other zone, and asking Django for the active one is slow."""
+    return moment.astimezone(timezone.get_default_timezone())
+
+
 def short_day(day: date, seen_from: date | None = None) -> str:
     """11月24日, as a sentence names a day; with its year when it is not the year of `seen_from`, or else of today."""
-    same = day.year == (seen_from or timezone.localdate()).year
+    same = day.year == (seen_from or local(timezone.now())).year
     if in_english():
         return dateformat.format(day, "j M" if same else "j M Y")
-    return dateformat.format(day, "n月j日" if same else "Y年n月j日")
+    return f"{day.month}月{day.day}日" if same else f"{day.year}年{day.month}月{day.day}日"
 
 
 def deadline(end: date | datetime | None) -> str:
     """A deadline as pages write it: its last day, and the time only where it runs out before that day does."""
     if not isinstance(end, datetime):
         return short_day(end) if end else ""
-    local = timezone.localtime(end)
-    if local.time() == time.min:
-        return short_day(local.date() - timedelta(days=1))
-    if local.time() >= LAST_SECOND:
-        return short_day(local.date())
-    return f"{short_day(local.date())} {local:%H:%M}"
+    here = local(end)
+    if here.time() == time.min:
+        return short_day(here.date() - timedelta(days=1))
+    if here.time() >= LAST_SECOND:
+        return short_day(here.date())
+    return f"{short_day(here.date())} {here:%H:%M}"
 
 
 def title(name: str, english: str) -> str:

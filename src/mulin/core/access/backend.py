@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 from django.contrib.auth.backends import ModelBackend
-from django.db.models import OuterRef, QuerySet, Subquery
+from django.db.models import OuterRef, Subquery
 
 from mulin.core.access.models import Login, SecondFactor
 
-
-def _login(key: int) -> QuerySet[Login]:
-    phone = SecondFactor.objects.filter(user=OuterRef("pk"), confirmed=True).values("pk")[:1]
-    rows = Login.objects.select_related("person", "resident", "group").filter(pk=key)
-    return rows.annotate(factor=Subquery(phone))  # type: ignore[no-redef]  # asked already, then
+_SECOND = SecondFactor.objects.filter(user=OuterRef("pk"), confirmed=True).values("pk")[:1]
+_COLUMNS = (  # all of its own; of those behind it, what a `Viewer` is made from
+    *(field.name for field in Login._meta.fields),  # noqa: SLF001 - Django's documented options
+    *(f"{row}__{column}" for row in ("person", "resident", "group") for column in ("uuid", "place_path")),
+    *("person__merged_into", "resident__merged_into"),
+)
+_ROWS = Login.objects.select_related("person", "resident", "group").only(*_COLUMNS)
+_LOGINS = _ROWS.annotate(factor=Subquery(_SECOND))  # type: ignore[no-redef]  # asked already, then
 
 
 class LoginBackend(ModelBackend):
@@ -19,5 +22,5 @@ class LoginBackend(ModelBackend):
 
     def get_user(self, user_id: int) -> Login | None:
         """The login of a session, unless it was switched off."""
-        login = next(iter(_login(user_id)), None)
+        login = next(iter(_LOGINS.filter(pk=user_id)), None)
         return login if login is not None and self.user_can_authenticate(login) else None

@@ -35,7 +35,7 @@ PHRASE = re.compile(r".+?(?:[，。！？；：、]+|$)", re.DOTALL)
 
 
 def _local(value: date | datetime) -> date | datetime:
-    return timezone.localtime(value) if isinstance(value, datetime) and timezone.is_aware(value) else value
+    return language.local(value) if isinstance(value, datetime) and timezone.is_aware(value) else value
 
 
 def _as_day(value: date | datetime) -> date:
@@ -90,7 +90,7 @@ def day(value: date | datetime | None, when: str = "") -> str:
     that = _as_day(value)
     if when == "weekday":
         return f"{weekday(that)} {day(that)}" if in_english() else f"{day(that)} {weekday(that)}"
-    year = when == "year" or that.year != timezone.localdate().year
+    year = when == "year" or that.year != _as_day(timezone.now()).year
     if in_english():
         return dateformat.format(that, "j M Y" if year else "j M")
     return f"{that.year}年{that.month}月{that.day}日" if year else f"{that.month}月{that.day}日"
@@ -133,7 +133,7 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
 
 
 def _ends_the_day(value: datetime) -> bool:
-    local = timezone.localtime(value)
+    local = language.local(value)
     return (local.hour, local.minute) == (23, 59)
 
 
