@@ -56,6 +56,7 @@ def _follow_ups(name: str, title: str | Promise, which: Q, *, urgent: bool = Fal
         urgent=urgent,
         place=OF_PAIR,
         sign=owed.Sign(FollowUp, waits, OF_PAIR),
+        daily=True,
     )
 
 
@@ -97,6 +98,7 @@ def register() -> None:
             url=lambda _key: f"{reverse('care:desk')}?show={pairs.ALONE}",
             by="assessed_by",
             place=HOME,
+            daily=True,
         ),
         Kind(
             "care.answers",
@@ -137,6 +139,7 @@ def register() -> None:
             by="run__made_by",
             covers=("care.Pair.next_due",),
             place=HOME,
+            daily=True,
         ),
         Kind(
             "care.slip",
@@ -177,6 +180,7 @@ def register() -> None:
             by="assessed_by",
             covers=("care.Assessment.expires_on",),
             place=HOME,
+            daily=True,
         ),
         Kind(
             "care.training",
@@ -190,6 +194,7 @@ def register() -> None:
             by="added_by",
             covers=("care.Helper.trained_until",),
             place=HOME,
+            daily=True,
         ),
         Kind(
             "care.ask",

@@ -36,5 +36,6 @@ def register() -> None:
             text=Value(""),
             key="uuid",
             url=lambda _key: reverse("notifications:waiting"),
+            daily=True,
         )
     )
