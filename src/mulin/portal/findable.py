@@ -112,7 +112,8 @@ def _matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
 
 
 def _other_threads() -> QuerySet[Thread]:
-    return Thread.objects.filter(public=True, kind__in=PAGES.keys() - ELSEWHERE)
+    """They are few and found by the index of kinds; asked for the newest, SQLite would walk all threads."""
+    return Thread.objects.filter(pk__in=Thread.objects.filter(kind__in=PAGES.keys() - ELSEWHERE), public=True)
 
 
 def _numbered(name: str) -> Callable[[Cells], str]:

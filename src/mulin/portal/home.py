@@ -104,7 +104,7 @@ def desk(request: Request) -> HttpResponse:
         return redirect("access:logins" if viewer.can_somewhere("access.manage") else "home")
     now = timezone.now()
 
-    def read() -> tuple[Today, SafeString, int]:
+    def read() -> tuple[Today, str, int]:
         tasks = owed.waiting(viewer, now=now)
         calls = sum(task.kind.name == "voice.call" for task in tasks)
         return today(viewer, now=now), drawn(tasks, viewer, local_day(now)), calls

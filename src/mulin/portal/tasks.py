@@ -11,7 +11,6 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
 from django.utils import timezone
-from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from mulin.core.access import hands
@@ -50,10 +49,10 @@ def grouped(tasks: list[owed.Task], viewer: Viewer, today: date, most: int = FEW
     return list(groups.values())
 
 
-def drawn(tasks: list[owed.Task], viewer: Viewer, today: date, most: int = FEW) -> SafeString:
+def drawn(tasks: list[owed.Task], viewer: Viewer, today: date, most: int = FEW) -> str:
     """The groups without the form round them, whose token must not be cached; empty without tasks."""
     if not tasks:
-        return SafeString("")
+        return ""
     context = {"task_groups": grouped(tasks, viewer, today, most), "viewer": viewer, "day": today}
     return render_to_string("portal/task_groups.html", context)
 

@@ -16,19 +16,29 @@ from mulin.core.meetings.models import AgendaItem, Meeting
 PAST = timedelta(days=92)  # how long a meeting stays in the calendars that subscribed
 MOST = 500
 AGAIN = timedelta(hours=6)  # after which a subscriber should ask again
-WHOLE = ("thread", "place", "convenor")
+LISTED = (
+    "title",
+    "kind",
+    "state",
+    "starts_at",
+    "room",
+    "thread__number",
+    "place__kind",
+    "place__name",
+    "place__name_en",
+)
 _STANDING = {"cancelled": "CANCELLED", "inquorate": "CANCELLED"}
 
 
 def _called(viewer: Viewer, within: str) -> QuerySet[Meeting]:
     """Meetings with a time; one that was only asked for is in no calendar."""
     rows = gate.visible(Meeting.objects.filter(place_path__startswith=within), viewer, "list")
-    return rows.filter(starts_at__isnull=False).select_related(*WHOLE).order_by("starts_at", "pk")
+    return rows.filter(starts_at__isnull=False).select_related("thread", "place").order_by("starts_at", "pk")
 
 
 def between(viewer: Viewer, first: datetime, last: datetime, *, within: str = "") -> QuerySet[Meeting]:
-    """The meetings from one moment up to another."""
-    return _called(viewer, within).filter(starts_at__gte=first, starts_at__lt=last)
+    """The meetings from one moment up to another, with what a list shows of them."""
+    return _called(viewer, within).filter(starts_at__gte=first, starts_at__lt=last).only(*LISTED)
 
 
 def feed(now: datetime, *, within: str = "") -> list[Meeting]:

@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import cache
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -107,20 +108,30 @@ def _is(kind: str) -> Value:
     return Value(kind, output_field=CharField())
 
 
-def _rows(voices: Iterable[int], matter: int | None) -> list[_Row]:
-    """Everything that was added to these voices, and said of the matter with them, in one question."""
-    keys, no, none = list(voices), Value(value=False), Value(0)
+@cache
+def _tables() -> tuple[QuerySet[Any, Any], ...]:
+    """Judgements, more words and photos, each with the columns of `_Row`. Only their copies are run."""
+    no, none = Value(value=False), Value(0)
     no_file = [Cast(Value(None), field) for field in NOTHING.values()]
-    judged = Evaluation.objects.filter(voice__in=keys, matter=matter).values_list(
+    judged = Evaluation.objects.values_list(
         _is("judged"), "voice", "at", "comment__text", "solved", "for_unit", "round", *no_file
     )
-    added = Correction.objects.filter(voice__in=keys).values_list(
+    added = Correction.objects.values_list(
         _is("added"), "voice", "at", "words__text", "again", "for_unit", none, *no_file
     )
-    photos = Attachment.objects.filter(thread__voice__in=keys, role__in=HERS).values_list(
+    photos = Attachment.objects.filter(role__in=HERS).values_list(
         _is("photo"), "thread__voice", "at", _is(""), no, no, none, *NOTHING
     )
-    return [_Row(*row) for row in judged.union(added, photos, all=True).order_by("-at")[:MOST]]
+    return judged, added, photos
+
+
+def _rows(voices: Iterable[int], matter: int | None) -> list[_Row]:
+    """Everything that was added to these voices, and said of the matter with them, in one question."""
+    keys, (judged, added, photos) = list(voices), _tables()
+    rows = judged.filter(voice__in=keys, matter=matter).union(
+        added.filter(voice__in=keys), photos.filter(thread__voice__in=keys), all=True
+    )
+    return [_Row(*row) for row in rows.order_by("-at")[:MOST]]
 
 
 def _what(row: _Row) -> str:

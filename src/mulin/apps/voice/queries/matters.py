@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
+from functools import cache
 from typing import Any, NamedTuple, cast
 
 from django.core.paginator import Page
@@ -172,10 +173,15 @@ def rows_of(matters: QuerySet[Matter] | Page[Matter], *, now: datetime) -> list[
     return told(rows.values_list(*SHOWN), now=now)
 
 
+@cache
+def _readable() -> QuerySet[Matter]:
+    """Built once, because of its nested queries; only its copies are run."""
+    return with_head(Matter.objects.select_related(*WHOLE).annotate(watched=urging.watched()))
+
+
 def by_number(number: str) -> Matter | None:
     """The matter with that number, as far as everybody may read it."""
-    rows = Matter.objects.select_related(*WHOLE).filter(thread__number=number).annotate(watched=urging.watched())
-    return with_head(gate.visible(rows, PASSER_BY, "read")).first()
+    return next(iter(gate.visible(_readable().filter(thread__number=number), PASSER_BY, "read")), None)
 
 
 class Step(NamedTuple):

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
+from datetime import datetime
 from typing import Any
 
 from django.core.paginator import Page, Paginator
-from django.db.models import Count, F, Min, Q, QuerySet
+from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
 
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.queries.matters import ROWS, SHOWN, Row, in_state, told
@@ -36,33 +36,33 @@ def _owed(units: tuple[int, ...]) -> QuerySet[Commitment]:
     return open_.exclude(matter__holder__in=units)
 
 
-def _late(units: tuple[int, ...], now: datetime, today: date) -> Q:
+def _late(units: tuple[int, ...], owed: QuerySet[Commitment], now: datetime) -> Q:
     """Late is what they hold, by its own clock, and what they promised of others' matters, by the day they promised."""
-    return Q(in_state("late", now), holder__in=units) | Q(pk__in=_owed(units).filter(due_on__lt=today).values("matter"))
+    return Q(in_state("late", now), holder__in=units) | Q(
+        pk__in=owed.filter(due_on__lt=local_day(now)).values("matter")
+    )
 
 
 def held(units: tuple[int, ...], page: str | None, *, now: datetime) -> tuple[dict[str, int], Page[Any], list[Row]]:
     """How many matters stand how with the units, and a page of those under way, the clock that ends first on top."""
-    when = {name: in_state(name, now) for name in STATES} | {"late": _late(units, now, local_day(now))}
-    figures = theirs(units).aggregate(**{name: Count("pk", filter=when[name]) for name in STATES})
+    owed = _owed(units)
+    when = {name: in_state(name, now) for name in STATES} | {"late": _late(units, owed, now)}
+    matters = theirs(units)
+    figures = matters.aggregate(**{name: Count("pk", filter=when[name]) for name in STATES})
     shown = Paginator(range(figures["running"]), ROWS).get_page(page)
     start = (shown.number - 1) * ROWS
-    by_clock = theirs(units).order_by(F("due_at").asc(nulls_last=True), "pk")
-    rows = told(part(by_clock, start, start + ROWS).values_list(*SHOWN), now=now)
-    return figures, shown, _by_their_own_days(rows, units, now)
-
-
-def _by_their_own_days(rows: list[Row], units: tuple[int, ...], now: datetime) -> list[Row]:
-    owed = _owed(units).filter(matter__thread__number__in=[row.number for row in rows])
-    days = dict(owed.order_by().values_list("matter__thread__number").annotate(Min("due_on")))
-    return [row.due_by(days[row.number], now) if row.number in days else row for row in rows]
+    by_clock = part(matters.order_by(F("due_at").asc(nulls_last=True), "pk"), start, start + ROWS)
+    own_day = Subquery(owed.filter(matter=OuterRef("pk")).order_by("due_on").values("due_on")[:1])
+    found = list(by_clock.values_list(*SHOWN, own_day))
+    rows = zip(told((row[:-1] for row in found), now=now), (row[-1] for row in found), strict=True)
+    return figures, shown, [row.due_by(day, now) if day else row for row, day in rows]
 
 
 def held_by_others(*, units: tuple[int, ...], uuids: frozenset[str]) -> tuple[list[Matter], list[Matter]]:
     """In one query: what others want to hand over to them, and what they had promised and a higher level works on."""
-    promised = Commitment.objects.filter(owner__in=units).values("matter")
+    promised = Exists(Commitment.objects.filter(owner__in=units, matter=OuterRef("pk")))
     offered = Matter.objects.filter(handover__in=uuids).exclude(handover="").order_by("pk")[:ROWS]
-    climbed = Matter.objects.filter(pk__in=promised, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
+    climbed = Matter.objects.filter(promised, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
     both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=climbed.order_by("-pk")[:10]))
     rows = list(both.select_related("thread", "holder").only(*NAMED, "handover").order_by("pk"))
     return [row for row in rows if row.handover in uuids], [row for row in rows[::-1] if row.handover not in uuids]

@@ -7,6 +7,7 @@ import uuid
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import cache
 from typing import Any, NamedTuple
 
 from django.db.models import Count, Exists, F, Min, OuterRef, Q, QuerySet
@@ -29,6 +30,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import by_address, community_path
 from mulin.core.records.models import Entry, Sealed
+from mulin.core.records.queries import with_head
 from mulin.core.records.writing import read
 
 MOBILE = 11  # digits of a number; a country code may stand before them
@@ -184,16 +186,15 @@ class OwnPage:
     may_judge: bool
     may_say_again: bool
     rung: VoiceLink | None  # what came of ringing her in this round
+    head: str  # of the register when the matter was read
 
 
-def _link_of(voice: int) -> QuerySet[VoiceLink]:
-    """How a voice stands in its matter; `said`: its speaker judged in this round, by whichever of her slips."""
-    rows = VoiceLink.objects.filter(voice=voice, undone_at=None).annotate(first=Coalesce("same_as", "voice"))
-    return (
-        rows.annotate(said=_said("matter", "first"))
-        .select_related(*(f"matter__{name}" for name in WHOLE))
-        .order_by("matter")
-    )
+@cache
+def _links() -> QuerySet[VoiceLink]:
+    """How voices stand in their matters; `said`: the speaker judged in this round, by whichever of her slips."""
+    rows = VoiceLink.objects.filter(undone_at=None).annotate(first=Coalesce("same_as", "voice"))
+    related = (f"matter__{name}" for name in WHOLE)
+    return with_head(rows.annotate(said=_said("matter", "first")).select_related(*related))
 
 
 def _judged(matter: int, first: int, turn: int) -> QuerySet[Evaluation]:
@@ -233,7 +234,7 @@ def known_better(voice: Voice, matter: Matter) -> bool:
 
 def own_page(voice: Voice, *, now: datetime) -> OwnPage:
     """The page of a voice for its speaker."""
-    link = _link_of(voice.pk).first()
+    link = min(_links().filter(voice=voice), key=lambda one: one.matter_id, default=None)
     matter = link.matter if link else None
     judged = None
     if link and getattr(link, "said", False):
@@ -263,6 +264,7 @@ def own_page(voice: Voice, *, now: datetime) -> OwnPage:
         may_judge=asked is not None and not (follows or staff or better),
         may_say_again=live and not follows and matter is not None and may_say_again(matter, now=now),
         rung=link if link and link.rung_round == link.matter.round else None,
+        head=getattr(link, "head", ""),
     )
 
 
@@ -301,10 +303,12 @@ def calls(viewer: Viewer) -> QuerySet[CallRequest]:
     return rows.select_related("matter__thread", "unit").order_by("asked_at")
 
 
-def _latest_of(person: uuid.UUID) -> QuerySet[Voice]:
-    rows = Voice.objects.filter(speaker__uuid=person).exclude(state__in=Voice.GONE)
+@cache
+def _latest() -> QuerySet[Voice]:
+    """Built once, because of its nested queries; only its copies are run."""
+    rows = Voice.objects.exclude(state__in=Voice.GONE)
     rows = rows.select_related("thread", "petition").only("recorded_at", "state", "petition__stage", *NAMED)
-    return rows.annotate(to_judge=Exists(_unjudged().filter(voice=OuterRef("pk")))).order_by("-recorded_at", "-pk")[:5]
+    return rows.annotate(to_judge=Exists(_unjudged().filter(voice=OuterRef("pk")))).order_by("-recorded_at", "-pk")
 
 
 def latest_of(person: str) -> list[Voice]:
@@ -312,7 +316,7 @@ def latest_of(person: str) -> list[Voice]:
 
     `to_judge` says that its matter waits for her judgement.
     """
-    return list(_latest_of(uuid.UUID(person)))
+    return list(_latest().filter(speaker__uuid=person)[:5])
 
 
 def _unjudged() -> QuerySet[VoiceLink]:

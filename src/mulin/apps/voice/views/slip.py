@@ -16,12 +16,12 @@ from mulin.apps.voice.actions import intake, judging, own, slips
 from mulin.apps.voice.actions.own import Own
 from mulin.apps.voice.actions.photos import sent
 from mulin.apps.voice.forms import JudgeForm, MoreForm, SlipForm, apart
-from mulin.apps.voice.matter_body import rendered
+from mulin.apps.voice.matter_body import body, rendered
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.paper import slips_pdf
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.alike import alike
-from mulin.apps.voice.queries.matters import matter_page
+from mulin.apps.voice.queries.matters import MatterPage, matter_page
 from mulin.apps.voice.queries.voices import own_page
 from mulin.apps.voice.rules.matter import JUDGING, Outcome
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
@@ -34,6 +34,7 @@ from mulin.core.meetings.queries import announced
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day
 from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.records.queries import as_of
 from mulin.core.submit import press, status, submit
 
 TRIES, TRIES_OF_A_HALL = 8, 60  # wrong secrets in an hour: for one number, and from one address, which many share
@@ -119,12 +120,19 @@ def _own(request: Request, number: str) -> tuple[Viewer, Voice]:
 def _show(request: Request, voice: Voice, *, status: int = 200, **forms: Any) -> HttpResponse:
     now = timezone.now()
     hers = own_page(voice, now=now)
-    shown = matter_page(hers.matter, now=now) if hers.matter else None
+    shown: MatterPage | None = None
+    drawn = ""
+    if hers.matter and hers.may_judge:
+        shown = matter_page(hers.matter, now=now)
+        drawn = rendered(shown, now=now)
+    elif hers.matter:
+        with as_of(hers.head):
+            drawn = body(hers.matter)
     context: dict[str, Any] = {
         "own": hers,
         "to_judge": shown.to_judge if shown else (),
         "by_card": "" if request.viewer.person or not hers.follows else by_card(voice.thread.number),
-        "body": rendered(shown, now=now) if shown else "",
+        "body": drawn,
         "announced": announced.about({voice.thread.number, (hers.matter or voice).thread.number}, today=local_day(now)),
         "judge_form": JudgeForm(),
         "more_form": MoreForm(),

@@ -30,4 +30,6 @@ def about(numbers: Collection[str], *, today: date) -> list[Meeting]:
     called = Q(state=Meeting.State.NOTICED, pk__in=AgendaItem.objects.filter(about__in=numbers).values("meeting"))
     called &= Q(starts_at__date__gte=today)
     found = gate.visible(rows.filter(called | Q(posted_until__isnull=False)), gate.PASSER_BY, "list")
-    return list(found.select_related("thread").order_by("starts_at", "pk"))
+    return list(
+        found.select_related("thread").only("title", "starts_at", "room", "thread__number").order_by("starts_at", "pk")
+    )
