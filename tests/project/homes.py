@@ -88,7 +88,7 @@ class Home:
 
     def ask(self, script: str) -> str:
         """What a few lines of Python print there."""
-        setup = "import os, django; os.environ['DJANGO_SETTINGS_MODULE'] = 'mulin.project.settings'; django.setup()\n"
+        setup = "from mulin.project.ready import prepare; prepare()\n"
         done = subprocess.run(
             [sys.executable, "-c", setup + script], env=self.env(), capture_output=True, text=True, check=False
         )

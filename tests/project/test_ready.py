@@ -9,6 +9,7 @@ import pytest
 
 from mulin import __version__
 from mulin.project.cli import main
+from mulin.project.ready import SLOW_LIBRARIES
 from tests.project.homes import Home
 
 pytestmark = pytest.mark.once
@@ -35,10 +36,16 @@ def test_it_says_what_is_missing(tmp_path: Path, command: str, extra: dict[str, 
     assert "Traceback" not in told
 
 
-def test_a_home_it_makes_is_nobody_elses(tmp_path: Path) -> None:
+def test_a_new_home_is_nobody_elses_and_slow_libraries_wait(tmp_path: Path) -> None:
     home = Home(tmp_path / "home", extra=REAL)
-    home.run("verify")
+    loaded = home.ask("import sys, mulin.project.cli, mulin.project.urls; print(*sys.modules)").split()
     assert stat.S_IMODE(home.folder.stat().st_mode) == 0o700
+    assert [name for name in SLOW_LIBRARIES if name in loaded] == []
+
+
+def test_a_command_leaves_everything_in_the_one_file(tmp_path: Path) -> None:
+    Home(tmp_path).ask("from django.db import connection; connection.cursor().execute('CREATE TABLE some (one)')")
+    assert [path.name for path in tmp_path.iterdir()] == ["mulin.sqlite3"]
 
 
 def test_it_says_its_version(capsys: pytest.CaptureFixture[str]) -> None:

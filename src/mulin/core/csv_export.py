@@ -13,11 +13,6 @@ from itertools import chain, islice
 from typing import TYPE_CHECKING
 
 from django.utils.timezone import localtime
-from openpyxl import Workbook
-from openpyxl.cell import WriteOnlyCell
-from openpyxl.cell.cell import ILLEGAL_CHARACTERS_RE
-from openpyxl.styles import Font
-from openpyxl.utils import get_column_letter
 
 if TYPE_CHECKING:
     from openpyxl.worksheet._write_only import WriteOnlyWorksheet
@@ -67,6 +62,8 @@ def _width(text: str) -> int:
 
 def _cell(sheet: WriteOnlyWorksheet, value: object) -> object:
     """A number as a number, a day as a day; anything else as text, whatever it begins with."""
+    from openpyxl.cell.cell import ILLEGAL_CHARACTERS_RE, WriteOnlyCell  # noqa: PLC0415 - slow to load
+
     if isinstance(value, int | Decimal) and not isinstance(value, bool):
         return value
     if isinstance(value, date):
@@ -84,6 +81,9 @@ def _cell(sheet: WriteOnlyWorksheet, value: object) -> object:
 
 
 def _heads(sheet: WriteOnlyWorksheet, names: Sequence[object]) -> list[object]:
+    from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415 - slow to load
+    from openpyxl.styles import Font  # noqa: PLC0415
+
     cells = [WriteOnlyCell(sheet, str(name)) for name in names]
     for cell in cells:
         cell.font = Font(bold=True)
@@ -92,6 +92,9 @@ def _heads(sheet: WriteOnlyWorksheet, names: Sequence[object]) -> list[object]:
 
 def as_xlsx(rows: Iterable[Sequence[object]]) -> bytes:
     """Rows as a workbook; the first are the heads, which stay in sight."""
+    from openpyxl import Workbook  # noqa: PLC0415 - slow to load
+    from openpyxl.utils import get_column_letter  # noqa: PLC0415
+
     lines = iter(rows)
     first = list(islice(lines, _MEASURED))
     book = Workbook(write_only=True)

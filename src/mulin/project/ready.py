@@ -2,7 +2,15 @@
 
 from __future__ import annotations
 
+import atexit
+import gc
 import os
+from importlib import import_module
+
+from mulin.project.collecting import seldom_collecting
+
+# A third of a start would go to these, so they are loaded on first use; `import scipy` does that by itself.
+SLOW_LIBRARIES = ("openpyxl", "scipy.optimize", "scipy.sparse", "scipy.sparse.csgraph", "scipy.spatial")
 
 
 class NotReady(Exception):  # noqa: N818 - named by what it is
@@ -19,12 +27,19 @@ def prepare() -> None:
     """
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "mulin.project.settings")
     import django  # noqa: PLC0415 - the command line is read first
+    from django.apps import apps  # noqa: PLC0415
     from django.conf import settings  # noqa: PLC0415
     from django.core.exceptions import ImproperlyConfigured  # noqa: PLC0415
+    from django.db import connections  # noqa: PLC0415
 
     try:
         settings.HOME.mkdir(mode=0o700, parents=True, exist_ok=True)
-        django.setup()
+        first = not apps.ready
+        with seldom_collecting():
+            django.setup()
+            if first:
+                gc.freeze()  # modules and models stay, so the collector need not look through them again
+                atexit.register(connections.close_all)  # nor would it close these, and SQLite would leave its log
     except ImproperlyConfigured as bad:
         raise NotReady(str(bad)) from bad
     except OSError as bad:
@@ -32,3 +47,9 @@ def prepare() -> None:
             f"数据文件夹用不了（{bad.strerror}）：{bad.filename}。请改 MULIN_HOME，或把这个文件夹给运行睦邻的账号。\n"
             "The home folder cannot be used. Change MULIN_HOME, or give the folder to the user who runs this."
         ) from bad
+
+
+def load_libraries() -> None:
+    """Load now what the first request or measurement would otherwise wait for."""
+    for name in SLOW_LIBRARIES:
+        import_module(name)

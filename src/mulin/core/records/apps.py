@@ -36,6 +36,6 @@ class RecordsConfig(AppConfig):
         money.register()
         archives_owed.register()
         retention_job.register_own()
-        post_migrate.connect(appendonly.reinstall)
+        post_migrate.connect(appendonly.reinstall, sender=self)
         post_migrate.connect(calendar.provide, sender=self)
         rebuilding.register_own(self)

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import numpy as np
-from scipy.sparse import csr_array
-from scipy.sparse.csgraph import min_weight_full_bipartite_matching
+import scipy
 
 from mulin.engines.pairing.prices import Links, prices
 from mulin.engines.pairing.problem import Ints, Problem
@@ -28,8 +27,10 @@ def _match(problem: Problem, cost: Ints) -> Ints:
     column = np.concatenate((first_slot[problem.cols[edge]] + slot, first_slot[-1] + nobody))
     # The matching wants weights above 0: one second and the lowest cost more on every edge, which moves no optimum.
     weight = np.concatenate((cost[edge] + loads[slot] - lowest + 1, problem.risk * problem.unmet - lowest + 1))
-    matrix = csr_array((weight.astype(np.float64), (row, column)), shape=(households, int(first_slot[-1]) + households))
-    matched_row, matched_column = min_weight_full_bipartite_matching(matrix)
+    matrix = scipy.sparse.csr_array(
+        (weight.astype(np.float64), (row, column)), shape=(households, int(first_slot[-1]) + households)
+    )
+    matched_row, matched_column = scipy.sparse.csgraph.min_weight_full_bipartite_matching(matrix)
     owner = np.repeat(np.arange(len(problem.helpers)), slots)
     real = matched_column < first_slot[-1]
     keys = problem.rows * max(1, len(problem.helpers)) + problem.cols

@@ -10,9 +10,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.sparse import coo_array
-from scipy.sparse.csgraph import connected_components
 
 Ints = NDArray[np.int64]
 Bools = NDArray[np.bool_]
@@ -100,8 +99,8 @@ def _rank(successor: Ints) -> tuple[Ints, Ints, Ints]:
 
 
 def _one_per_ring(a: Ints, b: Ints, segments: Ints, points: int) -> Ints:
-    graph = coo_array((np.ones(len(segments)), (a[segments], b[segments])), shape=(points, points))
-    _, label = connected_components(graph, directed=False)
+    graph = scipy.sparse.coo_array((np.ones(len(segments)), (a[segments], b[segments])), shape=(points, points))
+    _, label = scipy.sparse.csgraph.connected_components(graph, directed=False)
     ends = np.unique(np.concatenate([a[segments], b[segments]]))
     _, where = np.unique(label[ends], return_index=True)
     return ends[where]

@@ -11,8 +11,8 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.sparse import csr_array
 
 from mulin.engines.reach.errors import BadQuestion
 from mulin.engines.reach.network import Network, gates
@@ -84,19 +84,19 @@ class Costs:
         return np.minimum.reduceat(arc_ms[topology.arcs], topology.first)
 
     @cached_property
-    def goal_graph(self) -> csr_array:
+    def goal_graph(self) -> scipy.sparse.csr_array:
         """The search graph for SciPy, blocked slots infinite."""
         return self._graph(self.to_goal)
 
     @cached_property
-    def start_graph(self) -> csr_array:
+    def start_graph(self) -> scipy.sparse.csr_array:
         """The graph along the walk for SciPy."""
         return self._graph(self.from_start)
 
-    def _graph(self, weights: Times) -> csr_array:
+    def _graph(self, weights: Times) -> scipy.sparse.csr_array:
         topology, size = self.net.topology, self.net.size
         data = np.where(weights < UNREACHED, weights.astype(np.float64), np.inf)
-        return csr_array((data, topology.indices, topology.indptr), shape=(size, size))
+        return scipy.sparse.csr_array((data, topology.indices, topology.indptr), shape=(size, size))
 
     def part(self, segment: Ints, along_mm: Ints) -> tuple[Ints, Ints]:
         """Milliseconds from the segment's a to a point in it, and back to a."""

@@ -7,11 +7,9 @@ from dataclasses import dataclass
 from functools import cached_property
 
 import numpy as np
+import scipy
 import shapely
 from numpy.typing import NDArray
-from scipy.sparse import coo_array
-from scipy.sparse.csgraph import connected_components
-from scipy.spatial import cKDTree
 
 from mulin.engines.reach.chains import contract
 from mulin.engines.reach.edits import Edit, Outcome, apply
@@ -148,13 +146,13 @@ class Network:
         return Topology(indptr, columns[arcs[first]].astype(np.int32), slot_rows.astype(np.int32), arcs, first)
 
     @cached_property
-    def pieces(self) -> tuple[Ints, cKDTree]:
+    def pieces(self) -> tuple[Ints, scipy.spatial.cKDTree]:
         """Segments doors may be put on in pieces of at most `PIECE_M`: whose each is, and a tree of their middles."""
         a, b = self.xy[self.seg_a[: self.surveyed]], self.xy[self.seg_b[: self.surveyed]]
         count = np.maximum(np.ceil(np.hypot(*(b - a).T) / PIECE_M), 1).astype(np.int64)
         owner = np.repeat(np.arange(len(a)), count)
         place = np.arange(len(owner)) - np.repeat(np.cumsum(count) - count, count)
-        return owner, cKDTree(a[owner] + (b - a)[owner] * ((place + 0.5) / count[owner])[:, None])
+        return owner, scipy.spatial.cKDTree(a[owner] + (b - a)[owner] * ((place + 0.5) / count[owner])[:, None])
 
     @cached_property
     def barriers(self) -> tuple[Ints, shapely.STRtree]:
@@ -238,7 +236,9 @@ def _kept(raw: RawWays, a: Ints, b: Ints, way: Ints) -> NDArray[np.bool_]:
 
 def components(u: Ints, v: Ints, size: int) -> Ints:
     """(N,) connected part of every junction, the largest first."""
-    _, label = connected_components(coo_array((np.ones(len(u), np.int8), (u, v)), shape=(size, size)), directed=False)
+    _, label = scipy.sparse.csgraph.connected_components(
+        scipy.sparse.coo_array((np.ones(len(u), np.int8), (u, v)), shape=(size, size)), directed=False
+    )
     by_size = np.argsort(-np.bincount(label), kind="stable")
     rank = np.empty(len(by_size), np.int64)
     rank[by_size] = np.arange(len(by_size))

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.sparse import csr_array
-from scipy.sparse.csgraph import dijkstra
 
 from mulin.engines.reach.costs import UNREACHED, Costs
 
@@ -36,7 +35,7 @@ def labels(cost: Costs, starts: Sequence[Start], limit_ms: int, *, towards: bool
     """
     graph = with_starts(cost.goal_graph if towards else cost.start_graph, starts)
     size = cost.net.size
-    answer = dijkstra(graph, indices=np.arange(size, size + len(starts)), limit=limit_ms + 1.0)
+    answer = scipy.sparse.csgraph.dijkstra(graph, indices=np.arange(size, size + len(starts)), limit=limit_ms + 1.0)
     rows = []
     for line in np.atleast_2d(answer):
         row = line[:size]
@@ -46,7 +45,7 @@ def labels(cost: Costs, starts: Sequence[Start], limit_ms: int, *, towards: bool
     return rows
 
 
-def with_starts(graph: csr_array, starts: Sequence[Start]) -> csr_array:
+def with_starts(graph: scipy.sparse.csr_array, starts: Sequence[Start]) -> scipy.sparse.csr_array:
     """The graph with one more row per set of starts.
 
     An arc to a start costs one millisecond more than its entry, for a stored zero is easily lost in a sparse matrix.
@@ -62,7 +61,7 @@ def with_starts(graph: csr_array, starts: Sequence[Start]) -> csr_array:
         end += len(first)
         indptr.append(np.array([end], np.int32))
     shape = (size + len(starts), size + len(starts))
-    return csr_array((np.concatenate(data), np.concatenate(indices), np.concatenate(indptr)), shape=shape)
+    return scipy.sparse.csr_array((np.concatenate(data), np.concatenate(indices), np.concatenate(indptr)), shape=shape)
 
 
 def one_by_one(
@@ -104,7 +103,7 @@ def one_by_one(
         for some in (members[begin : begin + batch] for begin in range(0, len(members), batch)):
             begun = [(np.searchsorted(inside, node), initial) for _, node, initial in some]
             goals = np.arange(len(inside), len(inside) + len(some))
-            answer = dijkstra(with_starts(local, begun), indices=goals, limit=limit_ms + 1.0)
+            answer = scipy.sparse.csgraph.dijkstra(with_starts(local, begun), indices=goals, limit=limit_ms + 1.0)
             for (number, _, _), line in zip(some, np.atleast_2d(answer), strict=True):
                 reached = np.flatnonzero(np.isfinite(line[: len(inside)]))
                 yield number, inside[reached], (line[reached] - 1).astype(np.int32)

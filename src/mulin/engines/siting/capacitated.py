@@ -6,9 +6,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.optimize import Bounds, LinearConstraint, linprog, milp
-from scipy.sparse import csr_array, eye_array, hstack, kron, vstack
 
 from mulin.engines.siting.errors import BadCosts, Impossible, TooLittleRoom
 from mulin.engines.siting.median import MOST, Alternative
@@ -169,10 +168,10 @@ class _Question:
 
     def best(self, time_s: float) -> tuple[Ints, int]:
         """Sites to open, and HiGHS's bound."""
-        answer = milp(
+        answer = scipy.optimize.milp(
             self._objective(),
             constraints=self._constraints(),
-            bounds=Bounds(self._low(), self._high()),
+            bounds=scipy.optimize.Bounds(self._low(), self._high()),
             integrality=np.concatenate([np.zeros(self.cost.size), np.ones(len(self.capacity))]),
             options={"time_limit": time_s, "mip_rel_gap": 0.0},
         )
@@ -185,11 +184,11 @@ class _Question:
     def share(self, chosen: Ints) -> Ints:
         """(n, m) cheapest way to send people to the opened sites: a transport problem, whose corners are whole."""
         n, k = len(self.demand), len(chosen)
-        answer = linprog(
+        answer = scipy.optimize.linprog(
             self.cost[:, chosen].ravel().astype(float),
-            A_eq=kron(np.eye(n), np.ones((1, k)), format="csr"),
+            A_eq=scipy.sparse.kron(np.eye(n), np.ones((1, k)), format="csr"),
             b_eq=self.demand,
-            A_ub=kron(np.ones((1, n)), np.eye(k), format="csr"),
+            A_ub=scipy.sparse.kron(np.ones((1, n)), np.eye(k), format="csr"),
             b_ub=self.capacity[chosen],
             method="highs-ds",
         )
@@ -220,9 +219,9 @@ class _Question:
         """(n,) scaled prices: what one more person costs in the relaxation that may open sites in part."""
         constraint = self._constraints()
         n = len(self.demand)
-        rows = csr_array(constraint.A)
+        rows = scipy.sparse.csr_array(constraint.A)
         equal = constraint.lb == constraint.ub
-        answer = linprog(
+        answer = scipy.optimize.linprog(
             self._objective(),
             A_eq=rows[np.flatnonzero(equal)],
             b_eq=constraint.ub[equal],
@@ -266,20 +265,24 @@ class _Question:
         open_[self.may] = 1
         return np.concatenate([np.repeat(self.demand, len(self.capacity)), open_]).astype(float)
 
-    def _constraints(self) -> LinearConstraint:
-        n, m = self.cost.shape
-        served = hstack([kron(np.eye(n), np.ones((1, m))), csr_array((n, m))])
-        full = hstack([kron(np.ones((1, n)), np.eye(m)), csr_array(-np.diag(self.capacity.astype(float)))])
+    def _constraints(self) -> scipy.optimize.LinearConstraint:
+        (n, m), sparse = self.cost.shape, scipy.sparse
+        served = sparse.hstack([sparse.kron(np.eye(n), np.ones((1, m))), sparse.csr_array((n, m))])
+        full = sparse.hstack(
+            [sparse.kron(np.ones((1, n)), np.eye(m)), sparse.csr_array(-np.diag(self.capacity.astype(float)))]
+        )
         # Nobody goes to a site that is not open: implied by the capacities, but tighter person by person.
-        tight = hstack([eye_array(n * m), kron(-self.demand[:, None].astype(float), np.eye(m))])
+        tight = sparse.hstack([sparse.eye_array(n * m), sparse.kron(-self.demand[:, None].astype(float), np.eye(m))])
         blocks, low, high = [served, full, tight], [self.demand.astype(float)], [self.demand.astype(float)]
         low += [np.full(m, -np.inf), np.full(n * m, -np.inf)]
         high += [np.zeros(m), np.zeros(n * m)]
         if self.p is not None:
-            blocks.append(hstack([csr_array((1, n * m)), csr_array(np.ones((1, m)))]))
+            blocks.append(sparse.hstack([sparse.csr_array((1, n * m)), sparse.csr_array(np.ones((1, m)))]))
             low.append(np.array([float(self.p)]))
             high.append(np.array([float(self.p)]))
-        return LinearConstraint(csr_array(vstack(blocks)), np.concatenate(low), np.concatenate(high))
+        return scipy.optimize.LinearConstraint(
+            sparse.csr_array(sparse.vstack(blocks)), np.concatenate(low), np.concatenate(high)
+        )
 
 
 def _any(m: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
-from scipy.optimize import Bounds, LinearConstraint, milp
-from scipy.sparse import csr_array
 
 from mulin.engines.siting.certificate import Certificate, lower_bound
 from mulin.engines.siting.kernel import library
@@ -155,10 +154,10 @@ def _cover(question: Problem, radius: int) -> Ints | None:
     # A demand whose sites include another one's is served with it.
     within = within[_needed(within)]
     m = within.shape[1]
-    answer = milp(
+    answer = scipy.optimize.milp(
         np.ones(m),
-        constraints=LinearConstraint(csr_array(within.astype(np.float64)), 1, np.inf),
-        bounds=Bounds(question.fixed.astype(float), 1),
+        constraints=scipy.optimize.LinearConstraint(scipy.sparse.csr_array(within.astype(np.float64)), 1, np.inf),
+        bounds=scipy.optimize.Bounds(question.fixed.astype(float), 1),
         integrality=np.ones(m),
     )
     if answer.x is None or round(answer.fun) > question.p:

@@ -10,9 +10,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.optimize import Bounds, LinearConstraint, milp
-from scipy.sparse import csr_array
 
 from mulin.engines.siting.errors import BadCosts, Impossible, TooLittleRoom
 
@@ -136,10 +135,10 @@ def programme(
 
     """
     model = _Model(sites, rooms, wishes, len(sites) if p is None else p, reach)
-    answer = milp(
+    answer = scipy.optimize.milp(
         model.objective,
-        constraints=LinearConstraint(model.matrix(), np.array(model.low), np.array(model.high)),
-        bounds=Bounds(0, np.array(model.most, float)),
+        constraints=scipy.optimize.LinearConstraint(model.matrix(), np.array(model.low), np.array(model.high)),
+        bounds=scipy.optimize.Bounds(0, np.array(model.most, float)),
         integrality=np.ones(len(model.most)),
         options={"time_limit": time_s, "mip_rel_gap": 0.0},
     )
@@ -222,11 +221,11 @@ class _Model:
                 self._row({column: 1 for key, column in self.on.items() if key[1] == room.code}, room.sessions, np.inf)
         self._row(dict.fromkeys(self.open.values(), 1.0), 0, self.p)
 
-    def matrix(self) -> csr_array:
+    def matrix(self) -> scipy.sparse.csr_array:
         """The rows as a sparse matrix."""
         where = [(number, column, value) for number, row in enumerate(self.rows) for column, value in row.items()]
         rows, columns, values = zip(*where, strict=True)
-        return csr_array((values, (rows, columns)), shape=(len(self.rows), len(self.most)))
+        return scipy.sparse.csr_array((values, (rows, columns)), shape=(len(self.rows), len(self.most)))
 
     def read(self, x: NDArray[np.int64], dual_bound: float) -> Programme:
         """The plan in words of the question."""

@@ -7,9 +7,8 @@ quite arrive. HiGHS finds them at once; what they prove is recomputed in whole n
 from __future__ import annotations
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy.optimize import linprog
-from scipy.sparse import block_array, coo_array, eye_array
 
 from mulin.engines.siting.lagrange import IN, Status
 from mulin.engines.siting.problem import Problem
@@ -48,13 +47,17 @@ def _relaxed(
     door, site = np.nonzero(pairs)
     count = len(door)
     one, numbers = np.ones(count), np.arange(count)
-    served = coo_array((one, (door, numbers)), shape=(n, count))
-    opened = coo_array((-one, (numbers, site)), shape=(count, m))
-    answer = linprog(
+    served = scipy.sparse.coo_array((one, (door, numbers)), shape=(n, count))
+    opened = scipy.sparse.coo_array((-one, (numbers, site)), shape=(count, m))
+    answer = scipy.optimize.linprog(
         np.concatenate([problem.cost[door, site], np.zeros(m), problem.cost.max(axis=1)]) / unit,
-        A_ub=block_array([[eye_array(count), opened, coo_array((count, n))]]).tocsr(),
+        A_ub=scipy.sparse.block_array(
+            [[scipy.sparse.eye_array(count), opened, scipy.sparse.coo_array((count, n))]]
+        ).tocsr(),
         b_ub=np.zeros(count),
-        A_eq=block_array([[served, None, eye_array(n)], [None, coo_array(np.ones((1, m))), None]]).tocsr(),
+        A_eq=scipy.sparse.block_array(
+            [[served, None, scipy.sparse.eye_array(n)], [None, scipy.sparse.coo_array(np.ones((1, m))), None]]
+        ).tocsr(),
         b_eq=np.append(np.ones(n), problem.p),
         bounds=[*[(0, None)] * count, *[(int(state == IN), 1) for state in status], *[(0, None)] * n],
         method="highs-ds",

@@ -12,13 +12,13 @@ from __future__ import annotations
 
 import numpy as np
 import numpy.typing as npt
-import scipy.sparse as sp
+import scipy
 
 _ROUNDS = 20
 _GAIN = 1e-9
 
 
-def communities(graph: sp.csr_matrix, gamma: float, cap: int) -> npt.NDArray[np.int64]:
+def communities(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) -> npt.NDArray[np.int64]:
     """Group the nodes.
 
     Parameters
@@ -37,7 +37,7 @@ def communities(graph: sp.csr_matrix, gamma: float, cap: int) -> npt.NDArray[np.
 
     Examples
     --------
-    >>> pairs = sp.csr_matrix(np.kron(np.eye(2), np.ones((2, 2))) - np.eye(4))
+    >>> pairs = scipy.sparse.csr_matrix(np.kron(np.eye(2), np.ones((2, 2))) - np.eye(4))
     >>> communities(pairs, 0.1, 10).tolist()
     [0, 0, 1, 1]
 
@@ -54,13 +54,15 @@ def communities(graph: sp.csr_matrix, gamma: float, cap: int) -> npt.NDArray[np.
         if len(groups) == graph.shape[0]:
             return member
         sizes = np.bincount(group, sizes, len(groups)).astype(np.int64)
-        joined = sp.csr_matrix((np.ones(len(group)), (np.arange(len(group)), group)), (len(group), len(groups)))
+        joined = scipy.sparse.csr_matrix(
+            (np.ones(len(group)), (np.arange(len(group)), group)), (len(group), len(groups))
+        )
         graph = (joined.T @ graph @ joined).tocsr()
         graph.setdiag(0)
         graph.eliminate_zeros()
 
 
-def _move(graph: sp.csr_matrix, sizes: list[int], gamma: float, cap: int) -> list[int]:
+def _move(graph: scipy.sparse.csr_matrix, sizes: list[int], gamma: float, cap: int) -> list[int]:
     """Move nodes one by one while it gains; give the group of each."""
     starts, ends, weights = graph.indptr.tolist(), graph.indices.tolist(), graph.data.tolist()
     group, group_size = list(range(len(sizes))), list(sizes)

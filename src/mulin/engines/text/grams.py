@@ -13,7 +13,7 @@ from functools import cached_property
 
 import numpy as np
 import numpy.typing as npt
-import scipy.sparse as sp
+import scipy
 
 from mulin.engines.text.tokens import normal
 
@@ -120,7 +120,7 @@ class Vocabulary:
         at = np.minimum(np.searchsorted(self.grams, grams), self.width - 1)
         return np.where(self.grams[at] == grams, at, -1)
 
-    def matrix(self, texts: Sequence[str]) -> sp.csr_matrix:
+    def matrix(self, texts: Sequence[str]) -> scipy.sparse.csr_matrix:
         """Give the damped counts, 1 + ln(count), of the known n-grams.
 
         Parameters
@@ -145,20 +145,20 @@ class Vocabulary:
         starts = np.zeros(len(texts) + 1, dtype=np.int64)
         np.cumsum(np.bincount(rows[known], minlength=len(texts)), out=starts[1:])
         damped = (1 + np.log(counts[known])).astype(np.float32)
-        return sp.csr_matrix((damped, columns[known], starts), shape=(len(texts), self.width))
+        return scipy.sparse.csr_matrix((damped, columns[known], starts), shape=(len(texts), self.width))
 
 
-def scaled(matrix: sp.csr_matrix, columns: Floats) -> sp.csr_matrix:
+def scaled(matrix: scipy.sparse.csr_matrix, columns: Floats) -> scipy.sparse.csr_matrix:
     """Multiply each column by its weight, then bring each row to length one (an empty row stays empty)."""
     data = matrix.data * columns[matrix.indices]
     rows = np.repeat(np.arange(matrix.shape[0]), np.diff(matrix.indptr))
     length = np.sqrt(np.bincount(rows, data.astype(np.float64) ** 2, matrix.shape[0]))
     length[length == 0] = 1
     data = (data / length[rows]).astype(np.float32)
-    return sp.csr_matrix((data, matrix.indices, matrix.indptr), shape=matrix.shape)
+    return scipy.sparse.csr_matrix((data, matrix.indices, matrix.indptr), shape=matrix.shape)
 
 
-def inverse_frequency(matrix: sp.csr_matrix) -> Floats:
+def inverse_frequency(matrix: scipy.sparse.csr_matrix) -> Floats:
     """Give ln((1 + texts) / (1 + texts with the n-gram)) + 1 for each column."""
     frequency = np.bincount(matrix.indices, minlength=matrix.shape[1])
     smooth: Floats = (np.log((1 + matrix.shape[0]) / (1 + frequency)) + 1).astype(np.float32)

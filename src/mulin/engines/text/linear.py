@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 import numpy as np
 import numpy.typing as npt
-import scipy.sparse as sp
+import scipy
 
 from mulin.engines.text import svm
 from mulin.engines.text.grams import Floats, Vocabulary, grams_of, inverse_frequency, scaled
@@ -169,7 +169,7 @@ def _half(weights: Floats) -> Floats:
     return rounded
 
 
-def _spread(counts: sp.csr_matrix, classes: npt.NDArray[np.int64], count: int) -> npt.NDArray[np.float64]:
+def _spread(counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], count: int) -> npt.NDArray[np.float64]:
     """Give the standard deviation over the classes of each n-gram's log-odds (texts counted, add-one)."""
     rows = np.repeat(classes, np.diff(counts.indptr))
     cells = np.bincount(rows * counts.shape[1] + counts.indices, minlength=count * counts.shape[1])
@@ -182,7 +182,9 @@ def _spread(counts: sp.csr_matrix, classes: npt.NDArray[np.int64], count: int) -
     return spread if count > 1 else np.ones(counts.shape[1])
 
 
-def _vectors(counts: sp.csr_matrix, scale: Floats, reach: float) -> sp.csr_matrix:
+def _vectors(counts: scipy.sparse.csr_matrix, scale: Floats, reach: float) -> scipy.sparse.csr_matrix:
     """Give the texts' vectors, a column of ones for the bias last."""
     vectors = scaled(counts, scale) * np.float32(reach)
-    return sp.hstack([vectors, sp.csr_matrix(np.ones((counts.shape[0], 1), np.float32))], format="csr")
+    return scipy.sparse.hstack(
+        [vectors, scipy.sparse.csr_matrix(np.ones((counts.shape[0], 1), np.float32))], format="csr"
+    )

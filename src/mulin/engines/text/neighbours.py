@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import numpy as np
 import numpy.typing as npt
-import scipy.sparse as sp
+import scipy
 
 _CHUNK = 1000
 Numbers = npt.NDArray[np.int64]
 Found = tuple[Numbers, Numbers, npt.NDArray[np.float32]]
 
 
-def graph(vectors: sp.csr_matrix, most: int, least: float) -> sp.csr_matrix:
+def graph(vectors: scipy.sparse.csr_matrix, most: int, least: float) -> scipy.sparse.csr_matrix:
     """Join each row with its nearest rows.
 
     Parameters
@@ -34,7 +34,7 @@ def graph(vectors: sp.csr_matrix, most: int, least: float) -> sp.csr_matrix:
 
     Examples
     --------
-    >>> x = sp.csr_matrix(np.array([[1, 0], [0.8, 0.6], [0, 1]], np.float32))
+    >>> x = scipy.sparse.csr_matrix(np.array([[1, 0], [0.8, 0.6], [0, 1]], np.float32))
     >>> graph(x, 1, 0.5).toarray().round(1).tolist()
     [[0.0, 0.800000011920929, 0.0], [0.800000011920929, 0.0, 0.6000000238418579], [0.0, 0.6000000238418579, 0.0]]
 
@@ -42,22 +42,24 @@ def graph(vectors: sp.csr_matrix, most: int, least: float) -> sp.csr_matrix:
     narrow = _narrow(vectors)
     rows, columns, values = _nearest(narrow, most, least)
     shape = (vectors.shape[0], vectors.shape[0])
-    directed = sp.csr_matrix((values.clip(max=1), (rows, columns)), shape, dtype=np.float32)
+    directed = scipy.sparse.csr_matrix((values.clip(max=1), (rows, columns)), shape, dtype=np.float32)
     return directed.maximum(directed.T).tocsr()
 
 
-def _narrow(vectors: sp.csr_matrix) -> sp.csr_matrix:
+def _narrow(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
     """The columns that are used, the most frequent first."""
     _used, column, frequency = np.unique(vectors.indices, return_inverse=True, return_counts=True)
     rank = np.empty(len(frequency), np.int32)
     rank[np.argsort(-frequency, kind="stable")] = np.arange(len(frequency))
     shape = (vectors.shape[0], len(frequency))
-    narrow = sp.csr_matrix((vectors.data.copy(), rank[column], vectors.indptr), shape)  # sorting moves the data
+    narrow = scipy.sparse.csr_matrix(
+        (vectors.data.copy(), rank[column], vectors.indptr), shape
+    )  # sorting moves the data
     narrow.sort_indices()
     return narrow
 
 
-def _nearest(narrow: sp.csr_matrix, most: int, least: float) -> Found:
+def _nearest(narrow: scipy.sparse.csr_matrix, most: int, least: float) -> Found:
     """Each row's nearest: row, column, cosine."""
     across = narrow.T.tocsr()
     rows, columns, values = [np.zeros(0, np.int64)], [np.zeros(0, np.int64)], [np.zeros(0, np.float32)]

@@ -15,7 +15,7 @@ from typing import Any
 
 import numpy as np
 import numpy.typing as npt
-import scipy.sparse as sp
+import scipy
 
 from mulin.engines.text.grams import Floats, compact, grams_of
 
@@ -64,7 +64,7 @@ def idf(frequency: npt.NDArray[np.integer[Any]], messages: int) -> Floats:
     return weight
 
 
-def heaviest(rows: Columns, columns: Columns, weights: Floats, count: int) -> sp.csr_matrix:
+def heaviest(rows: Columns, columns: Columns, weights: Floats, count: int) -> scipy.sparse.csr_matrix:
     """Keep the `KEPT` heaviest columns of each of `count` <= 4096 rows and bring the rows to length one.
 
     Returns
@@ -87,10 +87,12 @@ def heaviest(rows: Columns, columns: Columns, weights: Floats, count: int) -> sp
     length = np.sqrt(np.bincount(rows, weights.astype(np.float64) ** 2, count))
     length[length == 0] = 1
     starts = np.searchsorted(rows, np.arange(count + 1))
-    return sp.csr_matrix(((weights / length[rows]).astype(np.float32), columns, starts), shape=(count, COLUMNS))
+    return scipy.sparse.csr_matrix(
+        ((weights / length[rows]).astype(np.float32), columns, starts), shape=(count, COLUMNS)
+    )
 
 
-def sketches(titles: Sequence[str], details: Sequence[str]) -> sp.csr_matrix:
+def sketches(titles: Sequence[str], details: Sequence[str]) -> scipy.sparse.csr_matrix:
     """Give the vectors of many messages, weighed by their own frequencies; shape (messages, COLUMNS)."""
     frequency = np.zeros(COLUMNS, np.int64)
     batches = []
@@ -103,7 +105,9 @@ def sketches(titles: Sequence[str], details: Sequence[str]) -> sp.csr_matrix:
     for part, (row, column, value) in zip(_batches(len(titles)), batches, strict=True):
         count = min(part.stop, len(titles)) - part.start
         found.append(heaviest(row.astype(np.int64), column.astype(np.int64), value * weight[column], count))
-    return sp.vstack(found, format="csr") if found else sp.csr_matrix((0, COLUMNS), dtype=np.float32)
+    return (
+        scipy.sparse.vstack(found, format="csr") if found else scipy.sparse.csr_matrix((0, COLUMNS), dtype=np.float32)
+    )
 
 
 def _batches(count: int) -> Iterator[slice]:

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import numpy as np
 import numpy.typing as npt
-import scipy.sparse as sp
+import scipy
 
 Floats = npt.NDArray[np.float32]
 _HALVINGS = 12
@@ -24,7 +24,7 @@ _INNER = 25
 
 
 def fit(
-    rows: sp.csr_matrix, classes: npt.NDArray[np.int64], count: int, costs: Floats, *, tolerance: float = 0.01
+    rows: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], count: int, costs: Floats, *, tolerance: float = 0.01
 ) -> Floats:
     """Train one hyperplane a class.
 
@@ -48,7 +48,7 @@ def fit(
 
     Examples
     --------
-    >>> x = sp.csr_matrix(np.array([[1, 0], [1, 0], [0, 1]], np.float32))
+    >>> x = scipy.sparse.csr_matrix(np.array([[1, 0], [1, 0], [0, 1]], np.float32))
     >>> weights = fit(x, np.array([0, 0, 1]), 2, np.full(3, 10, np.float32))
     >>> (x @ weights).argmax(axis=1).tolist()
     [0, 0, 1]
@@ -94,7 +94,9 @@ def _loss(weights: Floats, values: Floats, signs: Floats, cost: Floats) -> npt.N
     return total
 
 
-def _newton_step(rows: sp.csr_matrix, across: sp.csr_matrix, gradient: Floats, curvature: Floats) -> Floats:
+def _newton_step(
+    rows: scipy.sparse.csr_matrix, across: scipy.sparse.csr_matrix, gradient: Floats, curvature: Floats
+) -> Floats:
     """Solve (I + X' diag(curvature) X) step = -gradient for all classes side by side."""
     step = np.zeros_like(gradient)
     residual = -gradient

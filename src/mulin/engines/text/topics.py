@@ -14,7 +14,7 @@ from datetime import datetime, timedelta
 
 import numpy as np
 import numpy.typing as npt
-import scipy.sparse as sp
+import scipy
 
 from mulin.engines.text.communities import communities
 from mulin.engines.text.grams import compact, scaled
@@ -145,12 +145,12 @@ def _heat(said: Sequence[Message], now: datetime, half_life: timedelta) -> tuple
     return round(sum(2.0**-age for age in ages), 6), len(latest)
 
 
-def _groups(vectors: sp.csr_matrix) -> npt.NDArray[np.int64]:
+def _groups(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]:
     """Number the group of each row."""
     return _joined(vectors, communities(graph(vectors, NEIGHBOURS, LEAST_COSINE), GAMMA, CAP))
 
 
-def _joined(vectors: sp.csr_matrix, group: npt.NDArray[np.int64]) -> npt.NDArray[np.int64]:
+def _joined(vectors: scipy.sparse.csr_matrix, group: npt.NDArray[np.int64]) -> npt.NDArray[np.int64]:
     """Join groups of three and more whose centres are alike, the most alike first, up to the cap."""
     sizes = np.bincount(group)
     large = np.flatnonzero(sizes >= 3)
@@ -158,7 +158,9 @@ def _joined(vectors: sp.csr_matrix, group: npt.NDArray[np.int64]) -> npt.NDArray
         return group
     inside = np.isin(group, large)
     rows = np.searchsorted(large, group[inside])
-    among = sp.csr_matrix((np.ones(len(rows), np.float32), (rows, np.arange(len(rows)))), (len(large), len(rows)))
+    among = scipy.sparse.csr_matrix(
+        (np.ones(len(rows), np.float32), (rows, np.arange(len(rows)))), (len(large), len(rows))
+    )
     sums = (among @ vectors[inside]).tocsr()
     alike = graph(scaled(sums, np.ones(sums.shape[1], np.float32)), NEIGHBOURS, SAME_CENTRE).tocoo()
     leader = np.arange(len(sizes))
@@ -172,7 +174,7 @@ def _joined(vectors: sp.csr_matrix, group: npt.NDArray[np.int64]) -> npt.NDArray
 
 def _topic(
     messages: Sequence[Message],
-    vectors: sp.csr_matrix,
+    vectors: scipy.sparse.csr_matrix,
     members: list[int],
     *,
     heat: float,

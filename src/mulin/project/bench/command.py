@@ -15,6 +15,7 @@ from typing import Any
 
 from mulin.project import bench
 from mulin.project.bench import contract, report
+from mulin.project.ready import load_libraries
 
 FILES = ("train", "test", "topics", "pbf", "pmed")
 
@@ -67,6 +68,7 @@ def _here(name: str, args: argparse.Namespace) -> dict[str, Any]:
         figures.append(figure)
         print(bench.row(figure), flush=True)
 
+    load_libraries()
     measured = report.measured(datetime.now(UTC), os.getloadavg())
     wall, cpu = time.perf_counter(), bench.cpu_s()
     try:

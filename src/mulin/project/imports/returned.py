@@ -17,11 +17,6 @@ from typing import NamedTuple
 
 from django.utils import translation
 from django.utils.translation import gettext as _
-from openpyxl import Workbook
-from openpyxl.cell import WriteOnlyCell
-from openpyxl.styles import Alignment
-from openpyxl.utils import get_column_letter
-from openpyxl.worksheet.worksheet import Worksheet
 
 from mulin.core.csv_export import guarded
 from mulin.core.places.normal import name_key
@@ -107,12 +102,22 @@ def _encoding(data: bytes) -> tuple[str, bytes]:
 
 def _xlsx(head: Sequence[str], rows: Iterable[Sequence[Cell]]) -> File:
     """Texts as texts, so that no nought is lost and no cell is a formula; numbers stay the numbers they were."""
+    from openpyxl import Workbook  # noqa: PLC0415 - slow to load
+    from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415
+    from openpyxl.styles import Alignment  # noqa: PLC0415
+    from openpyxl.utils import get_column_letter  # noqa: PLC0415
+
+    def text(words: str) -> object:
+        cell = WriteOnlyCell(page, value=words)
+        cell.data_type, cell.number_format, cell.alignment = "s", "@", Alignment(wrap_text=True, vertical="top")
+        return cell
+
     book = Workbook(write_only=True)
     page = book.create_sheet()
     page.column_dimensions[get_column_letter(len(head))].width = WIDE
-    page.append([_text(page, name) for name in head])
+    page.append([text(name) for name in head])
     for row in rows:
-        page.append([_number(cell.text) if cell.number else _text(page, cell.text) for cell in row])
+        page.append([_number(cell.text) if cell.number else text(cell.text) for cell in row])
     out = io.BytesIO()
     book.save(out)
     return File(out.getvalue(), EXCEL, "xlsx")
@@ -123,9 +128,3 @@ def _number(text: str) -> float | int | str:
         return int(text) if text.isdigit() else float(text)
     except ValueError:
         return text
-
-
-def _text(page: Worksheet, text: str) -> WriteOnlyCell:
-    cell = WriteOnlyCell(page, value=text)
-    cell.data_type, cell.number_format, cell.alignment = "s", "@", Alignment(wrap_text=True, vertical="top")
-    return cell

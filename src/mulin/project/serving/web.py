@@ -9,6 +9,7 @@ from typing import Any
 from django.conf import settings
 from gunicorn.app.base import BaseApplication  # type: ignore[import-untyped]
 
+from mulin.project.ready import load_libraries
 from mulin.project.serving.sizes import THREADS
 
 DRAIN = 30  # seconds in which requests under way may end
@@ -50,5 +51,6 @@ class Server(BaseApplication):  # type: ignore[misc]
         # The views and their libraries are loaded before the fork and kept from the collector, which would write to
         # their pages: so all web processes share one copy.
         import_module(settings.ROOT_URLCONF)
+        load_libraries()
         gc.freeze()
         return application

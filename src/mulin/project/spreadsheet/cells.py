@@ -8,8 +8,6 @@ from datetime import datetime, time, timedelta
 from functools import lru_cache
 
 from django.utils.translation import gettext as _
-from openpyxl.styles.numbers import BUILTIN_FORMATS, is_date_format, is_timedelta_format
-from openpyxl.utils.datetime import from_excel
 
 from mulin.project.spreadsheet.table import Cell
 
@@ -43,6 +41,8 @@ LONGEST_NUMBER = 10**15  # spreadsheets keep 15 digits
 
 def format_of(number: int, own: str = "") -> str:
     """The number format that a file names by its number, or its own."""
+    from openpyxl.styles.numbers import BUILTIN_FORMATS  # noqa: PLC0415 - slow to load
+
     if own.startswith("reserved-0x"):  # how Apache POI writes down the formats it has no words for
         number, own = int(own[11:] or "0", 16), ""
     return own or CHINESE_FORMATS.get(number) or BUILTIN_FORMATS.get(number, "General")
@@ -115,6 +115,8 @@ def _rounded(text: str) -> str:
 @lru_cache(maxsize=512)
 def _kind(form: str) -> str:
     """What a number format makes of a number: noughts, duration, a day without year, a date, or just the number."""
+    from openpyxl.styles.numbers import is_date_format, is_timedelta_format  # noqa: PLC0415 - slow to load
+
     if re.fullmatch(r"0{2,}", form):
         return "noughts"
     if is_timedelta_format(form):
@@ -150,6 +152,8 @@ def may_lack_nought(text: str) -> bool:
 
 
 def _moment(value: float, kind: str, epoch: datetime) -> Cell:
+    from openpyxl.utils.datetime import from_excel  # noqa: PLC0415 - slow to load
+
     try:
         if kind == "duration":
             minutes = round(value * 24 * 60)

@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.project.collecting import seldom_collecting
 from mulin.project.imports.fields import known_heads
-from mulin.project.spreadsheet import entries, heads, kinds
+from mulin.project.spreadsheet import entries, heads
 from mulin.project.spreadsheet.cells import EMPTY
 from mulin.project.spreadsheet.grid import MOST_COLUMNS, Grid, Part, letters
 from mulin.project.spreadsheet.table import BadTable, Line, Sheet, WhichSheet
@@ -100,6 +100,8 @@ def texts(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iterator[str]:
 
 
 def _parts(data: bytes, most_bytes: int) -> list[Part]:
+    from mulin.project.spreadsheet import kinds  # noqa: PLC0415 - its libraries are slow to load
+
     if len(data) > most_bytes:
         raise BadTable(_("文件太大了，最多 %(most)s MB。请分成几个文件。") % {"most": most_bytes // 1024 // 1024})
     if not data.strip():
@@ -108,6 +110,8 @@ def _parts(data: bytes, most_bytes: int) -> list[Part]:
 
 
 def _grid(part: Part, most: int) -> Grid:
+    from mulin.project.spreadsheet import kinds  # noqa: PLC0415 - its libraries are slow to load
+
     try:
         return part.grid(most)
     except BadTable:
