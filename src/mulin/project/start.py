@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from datetime import timedelta
 from functools import wraps
 from typing import Any
 
@@ -11,10 +12,12 @@ from django.conf import settings
 from django.contrib import auth
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
+from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.apps.election.rules.usual import RESIDENTS
 from mulin.apps.voice.actions.slips import make_secret
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import JUDGING
@@ -29,6 +32,7 @@ from mulin.project.demo.map import svg
 from mulin.project.demo.telling import form_key
 
 SLIP, CARD, KEEPER = "slip", "card", "keeper"
+AGO = {"listed": RESIDENTS.list_days, "objected": RESIDENTS.list_days - 2, "proxy": 2}  # for an election held today
 SLIP_STORIES = ("now-bench-slats", "flagship")  # the first that waits to be judged, else the last
 
 
@@ -139,7 +143,7 @@ def start(request: Request) -> HttpResponse:
     """Every role, and what it needs."""
     built = need_demo()
     number, secret = slip_of(slip_story())
-    english = in_english()
+    english, today = in_english(), timezone.localdate()
     context = {
         "built": built,
         "roles": ROLES,
@@ -147,6 +151,7 @@ def start(request: Request) -> HttpResponse:
         "secret": secret,
         "card": card_and_pin(),
         "password": PASSWORD,
+        "days": {name: today - timedelta(days=ago) for name, ago in AGO.items()},
         "town": svg(built.seed, _("百果街道的地图，全部是编出来的"), english=english),
     }
     return render(request, "project/start.html", context)

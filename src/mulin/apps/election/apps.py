@@ -21,4 +21,5 @@ class ElectionConfig(AppConfig):
         for part in (checks, personal_data, retention, owed, policies, entry_text, news, procedures):
             part.register()
         events.subscribe(events.MeetingCalled, opening.on_meeting_called)
+        events.subscribe(events.MeetingTaken, opening.on_meeting_taken)
         events.subscribe(events.PledgeTaken, results.on_pledge_taken)

@@ -141,7 +141,8 @@ def found(ground: Ground, now: datetime) -> dict[str, Group]:
             group=chosen,
             title=gettext_noop("主任"),
             holder_name=CHAIRS[plan.code],
-            starts_on=local_day(now) - timedelta(days=400),
+            starts_on=local_day(now) - timedelta(days=1280),
+            ends_on=local_day(now) + timedelta(days=545),  # five years, of which half a year is left today
             by=SYSTEM,
             now=now,
         )

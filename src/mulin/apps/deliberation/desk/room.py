@@ -28,7 +28,7 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import left_out
 from mulin.core.offline import Shell
 from mulin.core.pages import Request, page
-from mulin.core.records.models import Entry
+from mulin.core.records.models import Entry, Thread
 from mulin.core.refusals import Refusal
 
 WRONG = 422
@@ -83,8 +83,10 @@ def _show(
     """The page; `typed` is what was sent and refused, by form."""
     now, typed = timezone.now(), typed or {}
     room = standing(row, viewer, now, item=item)
+    heard = [one.about for one in room.state.items.values() if one.about and row.procedure.startswith("delegates@")]
     context = {
         "room": room,
+        "elections": Thread.objects.filter(kind="election", number__in=heard).values_list("number", flat=True),
         "meeting": row,
         "procedure": room.state.procedure,
         "left_out": left_out(room.state) if room.phase == "before" else "",

@@ -9,6 +9,7 @@ from django.db.models import Max
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions.holding import Held, holding
+from mulin.apps.election.actions.voters import NOT_BROUGHT
 from mulin.apps.election.models import Box, Custody
 from mulin.apps.election.queries.file import custody_digest
 from mulin.apps.election.queries.plan import namesakes
@@ -48,7 +49,9 @@ def remove_box(*, number: str, box: int, by: Viewer, now: datetime, key: str = "
             need(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
             held.move("box_removed", box=box)
             need(not held.state.running or not all(held.state.boxes.values()), _("请先设一个投票站。"))
-            held.row.voters.filter(box__order=box).update(box=None)
+            served = held.row.voters.filter(box__order=box)
+            held.tell([one.person for one in served.select_related("person")], NOT_BROUGHT)
+            served.update(box=None)
 
 
 def print_ballots(*, number: str, printed: int, by: Viewer, now: datetime, key: str = "") -> None:

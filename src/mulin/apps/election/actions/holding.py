@@ -66,6 +66,11 @@ class Held(File):
         said = _("%(name)s 和候选人%(other)s住一个门里，不能参加这次选举的工作。")
         raise Refusal(said % {"name": name, "other": one.name})
 
+    @property
+    def standing(self) -> list[Person | None]:
+        """The records of those who still stand."""
+        return [one.person for one in self.row.candidates.filter(withdrawn=False).select_related("person")]
+
     def tell(self, people: list[Person | None], text: str) -> None:
         """Pass word to those of them who have a record."""
         with translation.override("zh-hans"):

@@ -5,15 +5,15 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from django.utils import translation
+from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions.holding import Held, columns, holding
 from mulin.apps.election.models import Election
-from mulin.apps.election.policies import VERB
+from mulin.apps.election.policies import VERB, concerned
 from mulin.apps.election.rules import preparing
 from mulin.apps.election.rules.usual import Rules
-from mulin.core.events import MeetingCalled
+from mulin.core.events import MeetingCalled, MeetingTaken
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, Kind
 from mulin.core.groups.serving import serving
@@ -118,12 +118,17 @@ def open_election(
     return row
 
 
+def _move(held: Held, when: dict[str, str]) -> None:
+    held.move("election_moved", **when)
+    held.tell(held.standing, f"改在 {timezone.localtime(held.state.starts_at):%Y-%m-%d %H:%M}，{held.state.room}。")
+
+
 def move(*, number: str, starts_at: datetime, room: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Another day, hour or room. The meeting moves along; one that is over is followed by a new one."""
     with holding(number, by, now, key) as held:
         if held.again:
             return
-        held.move("election_moved", **_when(starts_at, room, now))
+        _move(held, _when(starts_at, room, now))
         if (meeting := held.row.meeting) is None:
             return
         if meeting.state in (*OVER, Meeting.State.CANCELLED):
@@ -142,7 +147,14 @@ def on_meeting_called(event: MeetingCalled) -> None:
     with holding(row.thread.number, SYSTEM, event.at) as held:
         called = meeting_rules.fold(held.writer.lines(row.meeting.thread))  # its columns are not written yet
         if called and (held.state.starts_at, held.state.room) != (event.starts_at, called.room):
-            held.move("election_moved", starts_at=event.starts_at.isoformat(), room=called.room)
+            _move(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
+
+
+def on_meeting_taken(event: MeetingTaken) -> None:
+    """The meeting's list and sign-in say who votes, so a candidate may not keep them."""
+    hers = concerned(event.name, event.person).filter(election__meeting__thread__number=event.meeting)
+    stands = hers.exclude(election__phase__in=ENDED).exists()
+    need(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
 
 
 def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -151,6 +163,7 @@ def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = ""
         if held.again:
             return
         held.move("election_cancelled", reason=line(reason, 200, _("请写为什么取消。")))
+        held.tell(held.standing, f"取消了：{held.state.cancelled}")
         meeting = held.row.meeting
         if meeting and meeting.state == Meeting.State.NOTICED and meeting.agenda.count() == 1:
             meetings.cancel(number=meeting.thread.number, reason=reason, by=by, now=now)

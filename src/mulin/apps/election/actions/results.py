@@ -14,7 +14,7 @@ from mulin.apps.election.actions.opening import put_up
 from mulin.apps.election.models import Candidate, Pledge
 from mulin.apps.election.queries import count, plan
 from mulin.apps.election.queries.file import UNKNOWN, candidate_digest
-from mulin.apps.election.rules import voting, wording
+from mulin.apps.election.rules import ballots, voting, wording
 from mulin.apps.election.rules.state import Pile
 from mulin.core.events import PledgeMade, PledgeTaken, publish
 from mulin.core.gate import SYSTEM, Viewer
@@ -56,6 +56,9 @@ def announce(
         written = [_write_in(held, name, woman=name in women, barred=name in barred) for name in names]
         piles = [voting.pile_facts(Pile(tables, count.sums(held, vote, tables))) for tables in voting.pooled(vote)]
         held.move("result_announced", piles=piles, written=written)
+        if held.state.open_seats and not vote.recommending:
+            again = {key for _post, key in ballots.next_ballot(held.state).lines}
+            held.tell([held.candidates[key].person for key in sorted(again)], "名额没有选满，下一次投票您还是候选人。")
 
 
 def term_ends(day: date, years: int) -> date:
@@ -70,10 +73,11 @@ def term_ends(day: date, years: int) -> date:
 def _end_old(held: Held, today: date, now: datetime) -> None:
     """The old offices end with yesterday, the last day of an office being one on which it is held."""
     group, current = held.row.group, Q(ends_on=None) | Q(ends_on__gte=today)
-    for office in group.offices.filter(current, starts_on__lte=today).select_related("group"):
+    for office in group.offices.filter(current, starts_on__lte=today).select_related("group", "person"):
         last = max(today - A_DAY, office.starts_on + A_DAY)
         if office.ends_on is None or office.ends_on > last:
             end_office(office=office, on=last, by=SYSTEM, now=now)
+            held.tell([office.person], f"新一届上任了，您上一届的{office.title}任期到 {last} 为止。")
     if held.state.rules.body == "committee":  # a branch keeps its members
         for one in group.memberships.filter(ends_on=None).select_related("person"):
             leave(group=group, person=one.person, on=max(today - A_DAY, one.starts_on), by=SYSTEM, now=now)

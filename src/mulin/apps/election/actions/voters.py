@@ -32,6 +32,7 @@ GROUNDS = {
     "villagers": (Voter.Ground.HUKOU, Voter.Ground.AWAY, Voter.Ground.ADMITTED),
     "party": (Voter.Ground.MEMBER,),
 }
+BROUGHT, NOT_BROUGHT = "选举那天流动票箱上门，您不用去投票站。", "流动票箱不上门了，请您到投票站投票。"
 SAME_ROUND = timedelta(days=366)  # neighbouring communities vote on different days of one round of elections
 
 
@@ -158,6 +159,7 @@ def give_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, 
         giver.holder, giver.box = taker, None
         giver.save(update_fields=["holder", "box"])
         held.tell([giver.person], f"记下了您委托{taker.name}代您投票。不是您的意思，请马上告诉选举委员会。")
+        held.tell([taker.person], f"{giver.name}委托您代为投票，请在您自己的投票站一起领票。")
 
 
 def take_back_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
@@ -167,6 +169,8 @@ def take_back_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key:
             row = _voter(held, voter)
             need(row.holder_id, _("这一位没有委托别人。"))
             held.move("proxy_changed", by=-1)
+            taker = row.holder.person if row.holder else None
+            held.tell([row.person, taker], f"{row.name}的委托撤回了，由本人投票。")
             held.row.voters.filter(pk=row.pk).update(holder=None)
 
 
@@ -181,6 +185,8 @@ def bring_box(*, number: str, voter: UUID, box: int | None, by: Viewer, now: dat
         need(box is None or held.state.boxes.get(box), _("请选一个流动票箱。"))
         need(box is None or row.holder_id is None, _("这一位已经委托别人投票了。"))
         held.row.voters.filter(pk=row.pk).update(box=held.boxes[box] if box else None)
+        if row.box_id != (held.boxes[box].pk if box else None):
+            held.tell([row.person], BROUGHT if box else NOT_BROUGHT)
 
 
 def object_to_list(

@@ -13,10 +13,11 @@ from mulin.apps.election.forms.step import ReasonForm
 from mulin.apps.election.models import Custody, Seat
 from mulin.apps.election.paper.voting import PER_FILE
 from mulin.apps.election.policies import VERB
-from mulin.apps.election.queries import count, plan
+from mulin.apps.election.queries import count, plan, register
 from mulin.apps.election.queries.file import File, read
 from mulin.apps.election.rules import ballots, reasons, voting, wording
 from mulin.apps.election.rules.state import Vote
+from mulin.core.meetings.models import Meeting
 from mulin.core.pages import Request, page
 
 DAY = {
@@ -56,6 +57,8 @@ def _during(file: File, vote: Vote) -> tuple[list[str], dict[str, object]]:
     against = plan.plan(file).against if open_now else []
     if open_now and all_open and (judged := voting.judged(state, vote, *file.headcount)).faults:
         against.append(reasons.void(state, judged) + str(_("数错了，请重新记票数；没有错，按“这些数核对过了”。")))
+    if file.row.meeting and file.row.meeting.state == Meeting.State.NOTICED:
+        against.append(str(_("代表会议还没有宣布开会：请进会场，签完到按“宣布开会”。")))
     offered = when(
         begin=open_now and all_open,
         custody=stations and open_now and len(vote.seals) < len(state.boxes),
@@ -80,8 +83,14 @@ def day(request: Request, number: str) -> HttpResponse:
         return redirect("election:tables", number) if counts else acts.again()
     offered, context = _during(file, vote) if vote else _before(file)
     custody = list(Custody.objects.filter(box__election=file.row, vote=vote.number)) if vote and vote.custody else []
+    sizes = register.Stations(file).sizes(file.row.voters.all()) if len(state.boxes) > 1 else None
     context["boxes"] = [
-        (box, vote.boxes.get(order) if vote else None, [one for one in custody if one.box_id == box.pk])
+        (
+            box,
+            vote.boxes.get(order) if vote else None,
+            [one for one in custody if one.box_id == box.pk],
+            None if sizes is None else sizes[box],
+        )
         for order, box in file.boxes.items()
         if order in state.boxes
     ]

@@ -80,6 +80,7 @@ def keep(request: Request, number: str) -> HttpResponse:
     context = {
         "plan": ahead,
         "dates": plan.dates(state),
+        "unhung": plan.unhung(state, timezone.localdate()),
         "reports": count.reports(file)[-1:],
         "elected": plan.elected(file),
     }

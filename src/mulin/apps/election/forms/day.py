@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from django import forms
+from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -75,6 +76,10 @@ class PrintForm(StepForm):
         """One for each voter, and a few more."""
         listed = self.file.headcount[0]
         self.initial["printed"] = listed + listed // SPARE + 2
+        if not self.file.state.rules.in_hall and timezone.localdate() >= self.file.state.day:
+            self.fields["printed"].help_text = _(
+                "多印几张，写坏了好换。委托和上门的人，请先在“名单”里点名字办好：印了以后，名单和候选人都不能再加"
+            )
 
 
 class CustodyForm(OfBoxForm):

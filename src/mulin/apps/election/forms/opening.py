@@ -15,6 +15,7 @@ from mulin.apps.election.queries.file import UNKNOWN
 from mulin.apps.election.rules.usual import TITLES
 from mulin.core.fields import DayField, MomentField, TokenForm, WholeField
 from mulin.core.groups.models import Group
+from mulin.core.language import short_day
 
 
 def _room() -> forms.Field:
@@ -59,7 +60,7 @@ class NoticeForm(StepForm):
     """A notice hangs."""
 
     kind = forms.ChoiceField(label=_("哪一份"), widget=forms.RadioSelect)
-    on = DayField(label=_("哪天贴的"), initial=timezone.localdate)
+    on = DayField(label=_("哪天贴的"), initial=timezone.localdate, help_text=_("以前贴的，照实写那一天"))
     where = _where()
     photo = forms.FileField(label=_("贴好的照片"), required=False, help_text=_("有选民名字的，照片不上网"))
 
@@ -67,7 +68,8 @@ class NoticeForm(StepForm):
         """The notices of this election, and the wall of the last one."""
         state = self.file.state
         kinds = [one for one in plan.dates(state) if one.notice and (one.notice != "result" or state.votes)]
-        self.offer("kind", [(one.notice, one.title) for one in kinds])
+        said = _("%(title)s（最迟 %(day)s）")
+        self.offer("kind", [(one.notice, said % {"title": one.title, "day": short_day(one.day)}) for one in kinds])
         self.initial["where"] = state.notices[-1].where if state.notices else ""
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import Any
 
 from django import forms
@@ -15,6 +16,7 @@ from mulin.apps.election.forms.step import WHO, StepForm, text, yes_or_no
 from mulin.apps.election.queries import register
 from mulin.apps.election.rules import wording
 from mulin.core.fields import DayField, WholeField
+from mulin.core.language import short_day
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
@@ -83,6 +85,12 @@ class ProxyForm(OfVoterForm):
     holder = forms.CharField(label=_("委托谁"), max_length=120, help_text=WHO)
     on = DayField(label=_("书面委托是哪天交来的"), initial=timezone.localdate)
 
+    def prepare(self) -> None:
+        """Name the last day."""
+        state = self.file.state
+        last = state.day - timedelta(days=state.rules.proxy_days)
+        self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": short_day(last)}
+
     def arguments(self) -> dict[str, Any]:
         """The holder as a line of the register."""
         data = super().arguments()
@@ -121,6 +129,11 @@ class ObjectionForm(OwnObjectionForm):
     person = forms.CharField(label=_("谁申诉"), max_length=120, help_text=WHO)
     on = DayField(label=_("哪天收到的"), initial=timezone.localdate)
     field_order = ["person"]
+
+    def prepare(self) -> None:
+        """Name the last day."""
+        if last := self.file.state.objections_until:
+            self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": short_day(last)}
 
     def arguments(self) -> dict[str, Any]:
         """Whoever has no record is named in the sealed words."""

@@ -114,6 +114,14 @@ def dates(state: State) -> list[Date]:
     return sorted(found, key=lambda one: one.day)
 
 
+def unhung(state: State, today: date) -> list[str]:
+    """The notices that should hang by now. They hold no step up, so nothing else would name them."""
+    if state.over or state.decided or (state.running and state.running.boxes):
+        return []
+    waiting = (one for one in dates(state) if one.notice in {"day", "candidates", "voting"})
+    return [one.title for one in waiting if one.stale or (one.day <= today and not one.hung)]
+
+
 @dataclass(frozen=True)
 class Standing:
     """A candidate as pages show her; `won` is the office that she is elected to."""

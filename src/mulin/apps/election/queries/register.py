@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from django.db.models import Q, QuerySet
+from collections import Counter
+
+from django.db.models import Count, Q, QuerySet
 
 from mulin.apps.election.models import Box, Voter
 from mulin.apps.election.queries.file import File
@@ -59,8 +61,18 @@ class Stations:
 
     def of(self, voter: Voter) -> Box | None:
         """Her box; None while there is no station."""
-        if voter.box_id:
-            return next(one for one in self.boxes if one.pk == voter.box_id)
-        home = voter.person.place_path if voter.person else ""
+        return self._at(voter.box_id, voter.person.place_path if voter.person else "")
+
+    def sizes(self, voters: QuerySet[Voter]) -> Counter[Box | None]:
+        """How many ballots each box may issue. A proxy's is issued where its holder votes."""
+        found: Counter[Box | None] = Counter()
+        rows = voters.filter(holder=None).values_list("box", "person__place_path").order_by()
+        for box, home, own, proxies in rows.annotate(own=Count("pk", distinct=True), proxies=Count("held")):
+            found[self._at(box, home or "")] += own + proxies
+        return found
+
+    def _at(self, mobile: int | None, home: str) -> Box | None:
+        if mobile:
+            return next(one for one in self.boxes if one.pk == mobile)
         first = next((one for one in self.boxes if not one.mobile), None)
         return next((box for path, box in self.places if home.startswith(path)), first)

@@ -93,7 +93,7 @@ def against_list(state: State, listed: int) -> Iterator[str]:
             yield _("名单还没有公布。") + wording.cited(rules, "list_days")
     elif (first := hung + timedelta(days=rules.list_days)) > state.day:
         said = _("名单公布得晚了，最早 %(day)s 可以选，请改日子。") % {"day": short_day(first)}
-        yield said + wording.cited(rules, "list_days")
+        yield said + wording.cited(rules, "list_days") + _("贴的日子记错了，请照实再记一次。")
     elif "list" in state.stale or listed != state.listed:
         yield _("名单公布以后改过，请重新贴出来。")
     if waiting := sum(one.upheld is None for one in state.objections):

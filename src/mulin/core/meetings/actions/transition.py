@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from mulin.core.events import MeetingTaken, publish
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions.informing import inform
@@ -113,6 +114,8 @@ def transition(
         held = _take(writer, number)
         if need:
             need_at(by, "meeting.call", held.meeting.place_path)
+            if any(item.about for item in held.state.items.values()):
+                publish(MeetingTaken(number, by.name, by.person, now))
         held.again, before = idempotency.claim(token, now=now) is not None, held.state
         yield held
         if not held.again:

@@ -1,0 +1,106 @@
+"""What the pages tell whoever runs an election, who hears of each step, and who must leave the meeting to others."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from django.urls import reverse
+
+from mulin.apps.election.actions import boxes, opening, results, voters
+from mulin.apps.election.queries import plan, register
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import appoint
+from mulin.core.language import short_day
+from mulin.core.meetings import actions as meetings
+from mulin.core.notifications.models import Notification
+from mulin.core.people.actions import add_person
+from mulin.core.refusals import Refusal
+from tests.apps.election.polls import FOUR_WIN, SEVEN, Poll
+from tests.browsers import signed_in
+
+
+def heard(person):
+    return [one.text.partition("：")[2] for one in Notification.objects.filter(person=person).order_by("pk")]
+
+
+def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world):
+    poll = Poll(world.committee).representatives(3, 0).nominate(world.wang)
+    add_person(name="王小军", place=world.door, by=SYSTEM, now=poll.now)
+    how = {"number": poll.row.meeting.thread.number, "now": poll.now}
+    line = poll.row.meeting.roll.last()
+    for name in ("王桂芳", "王小军"):
+        hers = how | {"by": replace(world.clerk, name=name)}
+        with pytest.raises(Refusal, match="别的同事来办"):
+            meetings.enlist(lines=[meetings.Entitled("representative", name="自己人")], **hers)
+        with pytest.raises(Refusal, match="别的同事来办"):
+            meetings.sign_in(listed=line.uuid, **hers)
+    meetings.sign_in(listed=line.uuid, by=world.clerk, **how)
+    assert poll.file.headcount == (3, 1)
+
+
+def test_the_room_and_the_election_lead_to_each_other(hall, world):
+    office, meeting = signed_in("office-1", "office", world.street), hall.row.meeting.thread.number
+    day = office.get(reverse("election:day", args=[hall.seven().print().number])).text
+    assert "还没有宣布开会" in day
+    back = f'href="{reverse("election:election", args=[hall.number])}"'
+    assert all(back in office.get(reverse(f"deliberation:{name}", args=[meeting])).text for name in ("room", "meeting"))
+
+
+def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
+    poll = Poll(world.committee, "residents", days=4)
+    assert plan.unhung(poll.state, poll.today) == ["选举日公告", "候选人公告"]
+    poll.hang("day").hang("candidates")
+    assert plan.unhung(poll.state, poll.today) == []
+    poll.nominate("丁一")
+    page = signed_in("office-1", "office", world.street).get(reverse("election:keep", args=[poll.number])).text
+    assert "还该贴：候选人公告。" in page
+    assert f"选民名单（最迟 {short_day(poll.state.day - timedelta(days=20))}）" in page
+
+
+def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world):
+    boxes.add_box(name="礼堂", mobile=False, **town.how)
+    boxes.add_box(name="上门", mobile=True, **town.how)
+    voters.bring_box(voter=town.lines[0], box=2, **town.how)
+    for giver in town.lines[1:3]:
+        voters.give_proxy(voter=giver, holder=town.lines[0], on=town.today - timedelta(days=2), **town.how)
+    sizes = register.Stations(town.file).sizes(town.row.voters.all())
+    assert {box.name: n for box, n in sizes.items()} == {"礼堂": 9, "上门": 3}
+    town.hang("proxies").seven().print(15)
+    boxes.hand_box(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
+    office, day = signed_in("office-1", "office", world.street), reverse("election:day", args=[town.number])
+    for issued in (3, 4):
+        town.open(issued, box=2, seal="2")
+        assert ("发出的比领票的人多" in office.get(day).text) == (issued == 4)
+
+
+def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
+    giver, holder, housebound = town.people[:3]
+    voters.give_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
+    voters.take_back_proxy(voter=town.lines[0], **town.how)
+    boxes.add_box(name="上门", mobile=True, **town.how)
+    voters.bring_box(voter=town.lines[2], box=1, **town.how)
+    boxes.remove_box(box=1, **town.how)
+    assert heard(giver)[-1] == heard(holder)[-1] == "选民00的委托撤回了，由本人投票。"
+    assert "选民00委托您" in heard(holder)[0]
+    assert heard(housebound) == [voters.BROUGHT, voters.NOT_BROUGHT]
+
+
+def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
+    town.nominate(world.wang)
+    opening.move(starts_at=town.now + timedelta(days=1), room="食堂", **town.how)
+    opening.cancel(reason="台风", **town.how)
+    assert [words[-3:] for words in heard(world.wang)[1:]] == ["食堂。", "：台风"]
+
+
+def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
+    since = hall.today - timedelta(days=900)
+    appoint(group=world.committee, title="主任", person=world.li, starts_on=since, by=SYSTEM, now=hall.now)
+    sixth = add_person(name="陈六", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
+    for name, post in SEVEN.items():
+        hall.nominate(sixth if name == "陈六" else name, post)
+    hall.vote(FOUR_WIN)
+    assert "还是候选人" in heard(sixth)[-1]
+    results.begin_offices(where="墙上", **hall.vote(["o-"] * 41).how)
+    assert "上一届的主任任期到" in heard(world.li)[-1]
