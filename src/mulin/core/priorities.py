@@ -89,6 +89,8 @@ def _why(line: Line, unit: str) -> str:
         parts.append(_("勾它的人剩下的份额合起来不够。"))
     if line.money_missing:
         parts.append(_("要用剩下的办，还差 %(amount)s。") % {"amount": said(line.money_missing, unit)})
+    elif line.shares_missing and line.ticks:
+        parts.append(_("没分掉的还够办这一样。"))
     return _joined(parts)
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 from django.test import Client
 
-from mulin.apps.surveys.actions import answers, running
+from mulin.apps.surveys.actions import answers, population, running
 from mulin.apps.surveys.answer_form import AnswerForm
 from mulin.apps.surveys.forms import QuestionForm
 from mulin.apps.surveys.models import Survey
@@ -17,6 +17,7 @@ from mulin.apps.surveys.rules import results, spending
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core import priorities
 from mulin.core.gate import PASSER_BY
+from mulin.core.people.models import Household
 from mulin.core.refusals import Refusal
 from tests.apps.surveys.surveys import LONG, asked_of, codes, homes, prepared
 from tests.browsers import signed_in
@@ -98,6 +99,13 @@ def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[
     assert "budget" not in results.question(asked, given, {}, weighted=False)
 
 
+def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None:
+    asked = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
+    given = [results.Given("", "", "", {"q1": row}) for row in [[1, 2]] * 18 + [[3, 4]] * 12]
+    outcome = spending.outcome(asked, results.question(asked, given, {}, weighted=True)["budget"])
+    assert [row.name for row in priorities.worded("", asked.options, outcome).rows if "还够办" in row.why] == ["丁"]
+
+
 @pytest.mark.parametrize("rule", ["ticks", "shares"])
 def test_a_few_ticks_count_and_cannot_be_worked_out(rule: str) -> None:
     asked: Question = replace(BUDGET, rule=rule)
@@ -110,6 +118,9 @@ def test_a_few_ticks_count_and_cannot_be_worked_out(rule: str) -> None:
 
 
 def test_at_a_talk_on_paper(world: World) -> None:
+    population.set_figures(
+        within="BG/", rows="GH 户 300", starts_on=NOON.date(), source="普查", by=world.clerk, now=NOON
+    )
     survey = prepared(world.gh, world.clerk, [AGREE])
     number = survey.thread.number
     survey = running.open_survey(number=number, by=world.clerk, now=NOON)
@@ -124,3 +135,12 @@ def test_at_a_talk_on_paper(world: World) -> None:
     wall = text_of(Client().get(f"/survey/{number}/results.pdf").content)
     assert wall.index("几乎都同意的") < wall.index("楼道不停车") < wall.index("答的人太少的")
     assert "%" not in wall, "the one who disagreed is not given away"
+    assert "普查" not in wall, "nothing was weighted"
+
+
+def test_a_whole_community_is_asked_without_waiting_for_the_night(world: World) -> None:
+    homes(4)
+    survey = prepared(world.gh, world.clerk, LONG)
+    signed_in("office-1", "office", world.street).post(f"/desk/survey/{survey.thread.number}/sample/", {"what": "all"})
+    running.open_survey(number=survey.thread.number, by=world.clerk, now=NOON)
+    assert survey.invitations.count() == Household.objects.filter(door__path__startswith=world.gh.path).count() >= 4

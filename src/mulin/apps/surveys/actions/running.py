@@ -165,7 +165,7 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
             raise Refusal(_("还没有问题。"))
         need(survey.frame_counts or not survey.yearly, _("一年一问只问抽到的户，请先抽样。"))
         if not survey.frame_counts and any(one.kind == rules.BUDGET for one in questions):
-            raise Refusal(_("有“先办哪几样”的题，只算抽到的户，请先抽样。要问所有的户，抽的户数就写全部。"))
+            raise Refusal(_("有“先办哪几样”的题，只算抽到的户，请先抽样。要问所有的户，在“抽样”里选每户都问。"))
         if survey.closes_on < local_day(now):
             raise Refusal(_("截止的日子已经过了，请先改日子。"))
         survey.state, survey.opened_at = Survey.State.OPEN, now

@@ -72,10 +72,11 @@ def draw(*, number: str, by: Viewer, now: datetime) -> int:
         if not survey.seed or survey.seed_on is None:
             raise Refusal(_("先公布抽样用的话，第二天再抽。"))
         day = Day.objects.filter(date=survey.seed_on).first()
-        if day is None:
+        frame, sizes = frames.frame(survey.place_path, last=survey.frame_last), frames.sizes(survey)
+        if day is None and sum(sizes.values()) < sum(map(len, frame.values())):
             raise Refusal(_("%(day)s的校验码今夜才封存，明天就能抽。") % {"day": short_day(survey.seed_on)})
-        frame = frames.frame(survey.place_path, last=survey.frame_last)
-        drawn = sample.draw(frame, frames.sizes(survey), f"{survey.seed}\n{day.code}")
+        code = day.code if day else ""
+        drawn = sample.draw(frame, sizes, f"{survey.seed}\n{code}")
         homes = frames.households([home for chosen in drawn.values() for home in chosen])
         rows = [
             Invitation(
@@ -92,9 +93,17 @@ def draw(*, number: str, by: Viewer, now: datetime) -> int:
         Invitation.objects.bulk_create(rows, batch_size=500)
         survey.frame = canon.dumps({stratum: len(members) for stratum, members in frame.items()})
         survey.save(update_fields=["frame"])
-        facts = {"code": day.code, "day": str(day.date), "drawn": len(rows), "list": _list(frame)}
+        facts = {"code": code, "day": str(survey.seed_on), "drawn": len(rows), "list": _list(frame)}
         writer.entry(survey.thread, "survey_drawn", facts)
     return len(rows)
+
+
+def ask_all(*, number: str, by: Viewer, now: datetime) -> int:
+    """Ask every household. Nobody can be picked, so there is no night's code to wait for. Gives how many."""
+    with writing(by=by, now=now):
+        total = max(1, frames.whole(take(number, by)))
+        announce(number=number, seed="每户都问", total=total, fixed=False, by=by, now=now)
+        return draw(number=number, by=by, now=now)
 
 
 def _fresh() -> dict[str, str]:

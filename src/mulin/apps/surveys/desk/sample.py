@@ -114,9 +114,9 @@ def sample(request: Request, number: str) -> HttpResponse:
             population.set_figures(within=one.place_path, **figures.cleaned_data, by=viewer, now=now)
             messages.success(request, _("记下了。"))
             return redirect(request.path)
-    if what == "draw":
+    if what in {"draw", "all"}:
         with press(request):
-            drawn = sampling.draw(number=number, by=viewer, now=now)
+            drawn = (sampling.ask_all if what == "all" else sampling.draw)(number=number, by=viewer, now=now)
             messages.success(request, _("抽好了，%(n)s 户。") % {"n": drawn})
             return redirect("surveys:doors", number=number)
         return redirect(request.path)

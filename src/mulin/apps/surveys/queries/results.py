@@ -248,7 +248,7 @@ def how(results: dict[str, Any]) -> list[str]:
     else:
         said.append(_("这份没有抽样，答的都是自己来的，说不准全体怎么想。"))
     said.append(_("不到 %(k)s 个人的数不显示，免得看出是谁。") % {"k": K})
-    if results["sources"]:
+    if results["n"] and results["sources"]:
         said.append(_("轻重照这些数算：%(sources)s") % {"sources": _("；").join(results["sources"])})
     return said
 
