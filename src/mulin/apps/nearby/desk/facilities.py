@@ -146,7 +146,7 @@ def new(request: Request) -> HttpResponse:
     asked = request.POST.get("community") or request.GET.get("community", "")
     near = mine.filter(code=asked.replace("\x00", "")).first() or mine.first()
     shown = _map(request, ground(now), near, None)
-    first = {"community": near.code, "need": request.GET.get("need", "")}
+    first = {"community": near.code if near else "", "need": request.GET.get("need", "")}
     form = FacilityForm(request.POST or None, communities=mine, needs=needs(), initial=first)
     status = 200
     if not pressed(request, form, shown) and request.method == "POST":
