@@ -144,7 +144,7 @@ def ungated(text: str, where: str) -> Iterator[str]:
 
 def test_no_page_lists_rows_past_the_gate() -> None:
     assert {"Voice", "Matter", "Person", "Attachment"} <= gated()
-    pages = [path for path in modules() if {"views", "desk"} & {*path.parts, path.stem}]
+    pages = [path for path in modules() if {"views", "desk"} & {*path.relative_to(SOURCE).parts, path.stem}]
     assert len(pages) > 15
     found = [
         fault for path in pages for fault in ungated(path.read_text(encoding="utf-8"), str(path.relative_to(SOURCE)))
