@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import date
+from functools import lru_cache
 from typing import cast
 
 from django.contrib import auth
+from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.utils import timezone
 from django.utils.functional import SimpleLazyObject
@@ -21,10 +23,15 @@ from mulin.core.records.days import local_day
 SLIPS = "slips"  # session key: numbers whose secret was shown in this visit
 
 
+@lru_cache(1)
+def _roles(today: date) -> QuerySet[RoleGrant, tuple[str, str]]:
+    """Built once a day, because every page of a worker asks; only its copies are run."""
+    return RoleGrant.objects.current(today).values_list("role", "place__path")
+
+
 def viewer_of(login: Login, *, today: date, slips: frozenset[str] = frozenset(), powers: bool = True) -> Viewer:
     """What a login may do today; without `powers` only what is its own (see `sessions.has_powers`)."""
-    grants = RoleGrant.objects.current(today).filter(login=login)
-    roles = list(grants.values_list("role", "place__path")) if powers else []
+    roles = list(_roles(today).filter(login=login)) if powers else []
     return Viewer(
         ref=f"login:{login.uuid}",
         name=login.display_name,

@@ -283,9 +283,13 @@ def _left_without_card() -> Exists:
 
 def to_ask(viewer: Viewer) -> QuerySet[Voice]:
     """Whom to ring: of each speaker who has not judged one voice; the title of its matter is `about`."""
+    return _unasked().filter(viewer.scope("voice.judge"))
+
+
+@cache
+def _unasked() -> QuerySet[Voice]:
     return (
-        Voice.objects.filter(viewer.scope("voice.judge"))
-        .filter(links__undone_at__isnull=True, links__matter__phase__in=[*JUDGING])
+        Voice.objects.filter(links__undone_at__isnull=True, links__matter__phase__in=[*JUDGING])
         .filter(links__same_as=None, links__judges=True, speaker__left_on=None)
         .exclude(state__in=Voice.GONE)
         .filter(~_said("links__matter", "pk"))
