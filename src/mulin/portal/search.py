@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from django.db.models import Q, QuerySet
+from django.db.models import Prefetch, Q, QuerySet
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
@@ -25,7 +25,7 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.surveys.models import Survey
 from mulin.apps.voice import search as voice_search
-from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.models import Correction, Matter, Voice
 from mulin.apps.voice.queries.voices import reached_at, spoke_as
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
@@ -91,7 +91,7 @@ def _matter(row: Matter, words: Sequence[str]) -> Hit:
 
 def _voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
     rows = Voice.objects.select_related("thread", "words", "place").only(*OF_A_VOICE)
-    rows = rows.prefetch_related("corrections__words")
+    rows = rows.prefetch_related(Prefetch("corrections", Correction.objects.select_related("words").order_by("pk")))
     if number := phones.looked_up(words):
         rung = gate.visible(rows.filter(reached_at(number)), viewer, "search").filter(viewer.scope("voice.read"))
         if rung.exists():
