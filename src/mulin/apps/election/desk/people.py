@@ -60,15 +60,18 @@ def voters_list(request: Request, number: str) -> HttpResponse:
     rows = rows.select_related("person__place", "holder", "box").order_by("-pk")
     door = ("person__place__kind", "person__place__name", "person__place__name_en")
     shown = Paginator(rows.only("election", "uuid", "name", "ground", "holder__name", "box__name", *door), ROWS)
+    if not words:
+        shown.count = file.headcount[0]
+    against = list(ballots.against_list(state, file.headcount[0])) if live else []
     context = {
         "page": None if state.rules.by_meeting else shown.get_page(request.GET.get("page")),
         "words": words,
-        "against": list(ballots.against_list(state, file.headcount[0])) if live else [],
+        "against": against,
         "objections": list(zip(objections, state.objections, strict=True)),
-        "left": file.row.voters.filter(person__left_on__isnull=False)[:ROWS] if live else [],
+        "left": file.row.voters.filter(person__left_on__isnull=False).values("uuid", "name")[:ROWS] if live else [],
     }
     changes = live and not (state.running and timezone.localdate() >= state.day)
-    first = when(ruling=waiting, voter=changes and not state.rules.by_meeting, notice=live)
+    first = when(ruling=waiting, voter=changes and not state.rules.by_meeting, notice=against)
     return acts.page(
         "register", "".join(first[:1]), [*first, *when(objection=changes and state.objections_until)], **context
     )

@@ -139,7 +139,7 @@ class Standing:
         """By whom."""
         if self.row.proposer == Candidate.Proposer.VOTERS:
             return _("%(n)s 名选民联名提名") % {"n": self.row.proposers}
-        return str(self.row.get_proposer_display())
+        return str(Candidate.Proposer(self.row.proposer).label)
 
 
 def standing(file: File) -> list[Standing]:

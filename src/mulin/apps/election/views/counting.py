@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import secrets
 from datetime import timedelta
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
@@ -11,8 +12,10 @@ from django.db.models import QuerySet
 from django.http import Http404, HttpResponse, JsonResponse
 from django.middleware.csrf import get_token
 from django.shortcuts import redirect, render
+from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.cache import add_never_cache_headers
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
@@ -21,12 +24,13 @@ from mulin.apps.election.actions import counting
 from mulin.apps.election.forms.day import CodeForm, NumberForm, SheetForm
 from mulin.apps.election.models import Seat
 from mulin.apps.election.queries import count
-from mulin.apps.election.queries.file import JOINS, File, of
+from mulin.apps.election.queries.file import File, of
 from mulin.apps.election.rules import marks, reasons
 from mulin.apps.election.rules.state import Vote
 from mulin.core import offline, typed
 from mulin.core.access import limits, tokens
 from mulin.core.pages import Request, page
+from mulin.core.records.fragment_cache import built
 from mulin.core.refusals import Refusal, need
 from mulin.core.submit import press, status, submit
 
@@ -94,7 +98,8 @@ def door(request: Request) -> HttpResponse:
 
 
 def _seat(request: Request, uuid: UUID) -> Seat | None:
-    return _held(request).select_related(*(f"table__election__{one}" for one in JOINS)).filter(uuid=uuid).first()
+    rows = _held(request).select_related("table__election__thread", "table__election__group").filter(uuid=uuid)
+    return next(iter(rows), None)  # as in `gate.get`: an ordered query with joins is slow to compile
 
 
 def _number(text: str) -> int:
@@ -104,7 +109,7 @@ def _number(text: str) -> int:
         return 0
 
 
-def _live(seat: Seat, file: File, vote: Vote) -> dict[str, object]:
+def _live(seat: Seat, file: File, vote: Vote) -> dict[str, Any]:
     """The part of her page that keeps itself up to date. When `layout` changes, the whole page is read anew."""
     (progress,) = count.progress(file, vote, seat.table.order)
     waiting = count.disputed(table=seat.table)[:SHOWN] if progress.disputed else []
@@ -185,21 +190,32 @@ def seat(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one a
     return _ballot(request, row, file, vote)
 
 
+def _lines(form: SheetForm) -> SafeString:
+    return render_to_string("election/seat_ballot.html", {"form": form})
+
+
 def _ballot(request: Request, row: Seat, file: File, vote: Vote) -> HttpResponse:
     """The form of one ballot. What a device sends from its outbox is answered in JSON."""
-    form = SheetForm(request.POST if request.method == "POST" else None, file=file, vote=vote)
-    saved = _typed(row, form)
-    if request.headers.get("Accept") == "application/json":
-        wrong = "".join(str(one) for errors in form.errors.values() for one in errors)
-        return JsonResponse({"error": wrong}, status=200 if saved else 422)
-    if saved:
-        return redirect("election:seat", row.uuid)
+    form = SheetForm(request.POST, file=file, vote=vote) if request.method == "POST" else None
+    if form is None:  # a blank ballot is the same at every seat
+        ballot = built(
+            f"ballot.{file.number}.{vote.number}.{sorted(vote.ballot.struck)}",
+            lambda: _lines(SheetForm(file=file, vote=vote)),
+        )
+    else:
+        saved = _typed(row, form)
+        if request.headers.get("Accept") == "application/json":
+            wrong = "".join(str(one) for errors in form.errors.values() for one in errors)
+            return JsonResponse({"error": wrong}, status=200 if saved else 422)
+        if saved:
+            return redirect("election:seat", row.uuid)
+        ballot = _lines(form)
     context = _live(row, file, vote)
     asked = _number(request.POST.get("number") or request.GET.get("number", ""))
-    number = asked or (0 if context["judges"] else counting.last_typed(row) + 1)
-    form.initial["number"] = number
+    number = asked or (0 if context["judges"] else context["last"] + 1)
     context |= {
         "form": form,
+        "ballot": ballot,
         "number": number,
         "asked": asked,
         "title": reasons.title(file.state, vote),

@@ -7,16 +7,19 @@ from dataclasses import asdict
 from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
+from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.actions import voters
 from mulin.apps.election.desk.acts import Act, Acts, when
 from mulin.apps.election.forms.people import OwnObjectionForm
+from mulin.apps.election.models import Election
 from mulin.apps.election.policies import VERB
 from mulin.apps.election.queries import count, plan, register
-from mulin.apps.election.queries.file import elections, read
+from mulin.apps.election.queries.file import JOINS, elections, of, read
 from mulin.apps.election.rules import reasons, wording
 from mulin.apps.election.rules.usual import TITLES
 from mulin.apps.election.views.counting import sits_at
@@ -25,6 +28,7 @@ from mulin.core.meetings.views.asked import ROWS
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
 from mulin.core.places.normal import tidy
+from mulin.core.records.fragment_cache import built
 from mulin.core.records.models import Attachment
 
 NAMES_A_PAGE = 100
@@ -45,11 +49,8 @@ def every(request: Request) -> HttpResponse:
     return render(request, "election/elections.html", {"page": shown, "kinds": TITLES})
 
 
-@page(everybody=True)
-def election(request: Request, number: str) -> HttpResponse:
-    """Dates, who stands, the rules and the result."""
-    by = request.viewer
-    file = read(number, by)
+def _whole(row: Election, *, runs: bool) -> SafeString:
+    file = of(row)
     state, photos = file.state, {}
     if any(one.photo for one in state.notices):
         rows = file.row.thread.attachments.filter(audience=Attachment.PUBLIC)
@@ -64,9 +65,19 @@ def election(request: Request, number: str) -> HttpResponse:
         "reports": count.reports(file),
         "figures": list(wording.figures(state.rules)),
         "honest": reasons.honest(),
-        "runs": by.can(VERB, file.row.place.path) and gate.may(by, "run", file.row),
+        "runs": runs,
     }
-    return render(request, "election/election.html", context)
+    return render_to_string("election/election_whole.html", context)
+
+
+@page(everybody=True)
+def election(request: Request, number: str) -> HttpResponse:
+    """Dates, who stands, the rules and the result. Whoever runs it gets one more link."""
+    by = request.viewer
+    row = gate.get(Election.objects.select_related(*JOINS), by, "read", thread__number=number)
+    runs = by.can(VERB, row.place.path) and gate.may(by, "run", row)
+    whole = built(f"election.{number}.{runs}", lambda: _whole(row, runs=runs))
+    return render(request, "election/election.html", {"row": row, "whole": whole})
 
 
 @page(everybody=True)
