@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from datetime import timedelta
 
 import pytest
 from django.test import Client
@@ -11,9 +12,10 @@ from django.utils import translation
 
 from mulin.apps.election.actions import boxes, candidates, counting, results, voters
 from mulin.apps.election.models import Sheet
-from mulin.apps.election.paper import voting
+from mulin.apps.election.paper import notices, voting
 from mulin.apps.election.paper.frame import Frame
 from mulin.apps.election.views.paper import PRIVATE, PUBLIC
+from mulin.core.records import fragment_cache
 from mulin.engines import typeset
 from mulin.project.bench.pages.measuring import questions
 from tests.apps.election.polls import CREW, FOUR_WIN, Poll
@@ -66,19 +68,26 @@ def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it
 
 
 @pytest.mark.once
-def test_the_result_of_two_votes_and_the_voting_notice_take_one_page_each(hall):
-    frame = Frame(
-        hall.seven().vote(FOUR_WIN).vote(["o-"] * 41).conclude().file, "https://example.org/", "", hall.today, ""
-    )
-    assert [typeset.sheet("poster", PUBLIC[name][1](frame)).pages for name in ("result", "voting")] == [1, 1]
+def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
+    hall.seven()
+    for order in range(1, 8):
+        pledges = [("给七号楼装上扶手", hall.today + timedelta(days=90))]
+        candidates.describe(order=order, woman=order in {3, 7}, speech="件件有回音。", pledges=pledges, **hall.how)
+    frame = Frame(hall.vote(FOUR_WIN).vote(["o-"] * 41).conclude().file, "https://example.org/", "", hall.today, "")
+    assert {typeset.sheet(kind, make(frame)).pages for kind, make in PUBLIC.values()} == {1}
 
 
 @pytest.mark.once
 def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
-    hall.seven().nominate("𠮷喆").nominate("王𪚥").print()
+    rare = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]
+    hall.seven().nominate("王𪚥")
+    for name in reversed(rare):
+        hall.nominate(name)
+    hall.print()
     office, address = signed_in("office-1", "office", world.street), reverse("election:ballots", args=[hall.number, 45])
     assert "字体里没有“𪚥”" in office.get(address, follow=True).text
-    assert "𠮷喆" in "".join(text_of(office.get(address + "?anyway=1").content).split())
+    printed = "".join(text_of(office.get(address + "?anyway=1").content).split())
+    assert sorted(rare, key=printed.index) == rare
 
 
 def test_running_sums_stay_in_the_hall(hall, world):
@@ -158,3 +167,22 @@ def test_ballots_differ_only_in_their_stubs(counting_town):
     assert (len(made), sheet.pages, sheet.missing) == (14, 2, ())
     crowded = typeset.Contest("委员", [("阿依古丽·买买提", "东院，1965 年生")] * 30, 8)
     assert typeset.sheet("election_ballot", typeset.ElectionBallot(**vars(first) | {"contests": [crowded]})).pages == 1
+
+
+def test_the_posted_list_has_six_neighbours_in_a_line_and_no_door(town, world):
+    voters.enrol(people=[world.wang], ground="hukou", **town.how)
+    (sheet,) = notices.voters(Frame(town.file, "", "", town.today, ""))
+    assert [sum(map(bool, row[1:])) for row in sheet.rows] == [6, 6, 1]
+    assert (sheet.rows[-1][0], sheet.intro[1][-7:]) == (world.door.parent.title, "共 13 位。")
+
+
+def test_cached_parts_follow_the_register_and_the_viewer(hall, world, monkeypatch):
+    monkeypatch.setattr(fragment_cache, "SECONDS", 60)
+    hall.seven().nominate("赵八").print().open(41).table()
+    public, keep = (reverse(f"election:{name}", args=[hall.number]) for name in ("election", "keep"))
+    clients = (signed_in("office-1", "office", world.street), Client())
+    assert [keep in one.get(public).text for one in clients] == [True, False]
+    typist, page = seated(hall, "first")
+    assert "已退出" not in typist.get(page).text
+    candidates.withdraw(order=8, reason="搬走了", **hall.how)
+    assert all("已退出" in typist.get(address).text for address in (page, public))

@@ -12,7 +12,8 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin import canon
-from mulin.apps.election.actions import opening
+from mulin.apps.election.actions import candidates, opening
+from mulin.apps.election.rules import ballots
 from mulin.apps.election.rules.usual import SHIPPED
 from mulin.core.meetings import defaults, kinds
 from mulin.core.meetings.models import ProcedureVersion
@@ -106,3 +107,21 @@ def test_stored_versions_move_to_the_procedures_and_back():
     back, left = list(old.order_by("starts_on").values(*rows[0])), ProcedureVersion.objects.count()
     run(migration.apply)
     assert (back, left) == (rows, others)
+
+
+@pytest.mark.parametrize(("margin", "enough"), [("total", True), ("each", False)])
+def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin, enough):
+    change(office, "/desk/procedures/representatives/", margin=margin)
+    poll = Poll(world.committee).nominate("丁一", "head")
+    for name in ("王二", "冯三", "刘四", "李五", "陈六"):
+        poll.nominate(name)
+    assert (not list(ballots.against_candidates(poll.state))) == enough
+
+
+def test_where_relatives_have_to_agree_the_offices_wait(world, office):
+    change(office, "/desk/procedures/representatives/", relatives="agree")
+    poll = Poll(world.committee).representatives(3, 3).seven()
+    candidates.describe(order=4, woman=False, kin=[1], **poll.how)
+    assert {"丁一", "刘四"} < set(poll.vote(["o-oooo-"] * 3).elected)
+    with pytest.raises(Refusal, match="近亲属"):
+        poll.conclude()

@@ -149,6 +149,11 @@ def test_a_row_to_write_in_is_as_high_as_asked():
     assert (low.pages, high.pages) == (1, 3)
 
 
+def test_a_row_to_write_in_grows_round_a_long_text():
+    table = Table([Column("姓名"), Column("票", 3)], [["买买提" * 12, ""]] * 10, row_mm=12)
+    assert sheet("record", papers.record(blocks=[table])).pages == 2
+
+
 def test_eight_ballots_to_a_page_each_like_the_other():
     printed = sheet("ballot", [papers.ballot()] * 21)
     text = re.sub(r"\s", "", text_of(printed.pdf))

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from functools import cache
 from pathlib import Path
+from unicodedata import normalize
+
+DOTS = "·•‧・."  # between the parts of a name
 
 
 @cache
@@ -12,19 +15,27 @@ def _order() -> str:
     return "".join(line for line in lines if not line.startswith("#"))
 
 
+def _rank(sign: str) -> int:
+    if sign in DOTS:
+        return -1
+    found = _order().find(sign)
+    return found if found >= 0 else len(_order()) + ord(sign)
+
+
 def stroke_key(name: str) -> tuple[int, ...]:
     """Sort by the strokes of each character in turn; within one surname, names of two characters come first.
 
     Parameters
     ----------
     name
-        Characters that are not Chinese sort after all that are.
+        Blanks are ignored, and a dot ends a part of it. Other characters that are not Chinese sort after all that are.
 
     Examples
     --------
     >>> sorted(["张三", "李小满", "李四", "王五", "丁一", "杨柳", "𠮷安"], key=stroke_key)
     ['丁一', '王五', '𠮷安', '李四', '李小满', '杨柳', '张三']
+    >>> sorted(["阿依古丽·买买提", "阿依·木拉", "王一一", "王 二"], key=stroke_key)
+    ['王 二', '王一一', '阿依·木拉', '阿依古丽·买买提']
     """
-    order = _order()
-    ranks = [found if (found := order.find(sign)) >= 0 else len(order) + ord(sign) for sign in name]
+    ranks = [_rank(sign) for sign in normalize("NFKC", name) if not sign.isspace()]
     return (*ranks[:1], int(len(ranks) > 2), *ranks[1:])

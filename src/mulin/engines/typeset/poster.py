@@ -38,6 +38,7 @@ class Poster:
         `"A4"` or `"A3"`, upright.
     dense
         Whether the print may shrink to 12 point on A3 too, for a notice that is read from near and belongs on one page.
+        Its title shrinks before it breaks.
     english
         Whether the words of the foot are English.
 

@@ -50,7 +50,7 @@ class Frame:
         return f"{long_day(state.day)} {timezone.localtime(state.starts_at):%H:%M}"
 
     def poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
-        """A notice for the wall."""
+        """A notice for the wall, on one page where that can be read."""
         row = self.file.row
         by = (
             row.group.title
@@ -58,7 +58,7 @@ class Frame:
             else _("%(place)s选举委员会") % {"place": row.place.title}
         )
         more |= {"link": self.link, "day_code": self.day_code, "number": self.file.number, "signed": by}
-        return Poster(kind=str(kind), title=str(row), blocks=blocks, **self.head, **more)
+        return Poster(kind=str(kind), title=str(row), blocks=blocks, dense=True, **self.head, **more)
 
     def record(self, title: object, blocks: Sequence[Block], **more: Any) -> Record:
         """A sheet to fill in or to file."""

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
+from itertools import groupby
 
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.models import Voter
 from mulin.apps.election.paper.frame import Frame, long_day
 from mulin.apps.election.queries import count, plan, register
+from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules import reasons, wording
 from mulin.apps.election.rules.preparing import NOTICES
+from mulin.apps.election.rules.usual import Rules
+from mulin.core.language import in_english
 from mulin.core.meetings.models import Capacity
 from mulin.core.places.models import Kind
 from mulin.core.refusals import need
@@ -32,6 +36,8 @@ from mulin.engines.typeset import (
     Signing,
     Table,
 )
+
+ACROSS = 6  # names in a line of the voters' list
 
 
 def _facts(frame: Frame) -> Facts:
@@ -54,20 +60,31 @@ def day(frame: Frame) -> list[Poster]:
     return [frame.poster(NOTICES["day"], [_facts(frame), dates, _rules(frame, "proposers", "proxies")])]
 
 
+def _words(one: plan.Standing) -> str:
+    """The start of her speech, and all her promises."""
+    said = [Truncator(one.row.speech).chars(200)]
+    for row in one.pledges:
+        by = _("%(day)s以前") % {"day": long_day(row.due_on)} if row.due_on else ""
+        words = _("%(name)s（%(note)s）") % {"name": row.text, "note": by} if by else row.text
+        said.append(_("%(title)s：%(words)s") % {"title": _("承诺"), "words": words})
+    return "　".join(filter(None, said))
+
+
 def candidates(frame: Frame) -> list[Poster]:
-    """Who stands, proposed by whom, and what she promises."""
-    blocks: list[Block] = [_facts(frame), Paragraph(_("候选人按姓氏笔画排列。"))]
-    for one in plan.standing(frame.file):
-        if one.withdrawn:
-            continue
+    """Who stands, proposed by whom, and what she promises. All names are at the top of the first page."""
+    standing = [one for one in plan.standing(frame.file) if not one.withdrawn]
+    names, rows = defaultdict(list), []
+    for one in standing:
+        names[one.posts].append(str(one.row))
         checked = _("%(who)s审查") % {"who": one.row.checker} if one.checked else _("还没有审查")
-        blocks += [Heading(f"{one.row} · {one.posts}"[:120]), Paragraph(f"{one.proposed} · {checked}")]
-        blocks += [Paragraph(str(Truncator(one.row.speech).chars(200)))] if one.row.speech else []
-        said = [
-            Point(row.text, _("%(day)s以前") % {"day": long_day(row.due_on)} if row.due_on else "")
-            for row in one.pledges
-        ]
-        blocks += [Points(said)] if said else []
+        rows.append([str(one.row), _("，").join([one.proposed, checked]), _words(one)])
+    blocks: list[Block] = [_facts(frame)]
+    if rows:
+        lines = (
+            _("%(title)s：%(words)s") % {"title": posts, "words": _("、").join(who)} for posts, who in names.items()
+        )
+        columns = [Column(_("姓名"), 3), Column(_("提名和审查"), 4), Column(_("设想和承诺"), 11)]
+        blocks += [Framed("\n".join([_("候选人"), *lines]), _("候选人按姓氏笔画排列。")), Table(columns, rows)]
     return [frame.poster(NOTICES["candidates"], blocks, paper="A3")]
 
 
@@ -86,7 +103,7 @@ def voting(frame: Frame) -> list[Poster]:
         Heading(_("这样计票，能证明什么")),
         Points([Point(one) for one in reasons.honest()]),
     ]
-    return [frame.poster(NOTICES["voting"], blocks, paper="A3", dense=True)]
+    return [frame.poster(NOTICES["voting"], blocks, paper="A3")]
 
 
 def how_to_mark() -> str:
@@ -94,7 +111,33 @@ def how_to_mark() -> str:
     return _("赞成画 ○，反对画 ×，不画是弃权。另选他人，把名字写在空格里，再画 ○。每个职务画的 ○ 不能多于名额。")
 
 
-def _report(report: count.Report) -> Iterator[Block]:
+def _votes(report: count.Report) -> Table:
+    """A line for each name. Where several tables counted, their votes for her stand beside the sum."""
+    several = len(report.vote.piles) > 1
+    post_wide, name_wide, sum_wide, said_wide = (7, 8, 5, 12) if in_english() else (4, 10, 3, 9)
+    columns = [
+        Column(_("职务"), post_wide),
+        Column(_("姓名"), name_wide),
+        *(Column(title, sum_wide, "center") for title in (_("赞成"), _("反对"), _("弃权"), _("无效"))),
+        *([Column(_("各桌赞成"), 6, "center")] if several else []),
+        Column(_("结果"), said_wide),
+    ]
+    written = _("%(name)s（%(note)s）")
+    rows = [
+        [
+            post.title,
+            written % {"name": row.name, "note": _("选票上另选的")} if row.line.written else row.name,
+            *map(str, (row.line.yes, row.line.no, row.line.blank, row.line.void)),
+            *([" + ".join(str(one.yes) for one in row.piles)] if several else []),
+            row.said,
+        ]
+        for post in report.posts
+        for row in post.rows
+    ]
+    return Table(columns, rows)
+
+
+def _report(report: count.Report, rules: Rules) -> Iterator[Block]:
     vote, papers = report.vote, report.vote.papers
     yield Heading(report.title)
     if vote.due:
@@ -107,22 +150,16 @@ def _report(report: count.Report) -> Iterator[Block]:
             facts = {"void": report.sums.void, "decided": len(vote.decided)}
             said += _("其中整张无效 %(void)s 张，经监票人决定的 %(decided)s 张。") % facts
         yield Paragraph(said)
-    if report.boxes:
-        each = _("%(box)s发出 %(issued)s、收回 %(returned)s")
-        yield Paragraph(_("；").join(each % {"box": name, **vars(one)} for name, one in report.boxes))
-    if report.posts:
-        sums = [Column(title, 3, "right") for title in (_("赞成"), _("反对"), _("弃权"), _("无效"))]
-        rows = [
-            [post.title, row.name, *map(str, (row.line.yes, row.line.no, row.line.blank, row.line.void)), row.said]
-            for post in report.posts
-            for row in post.rows
-        ]
-        yield Table([Column(_("职务"), 4), Column(_("姓名"), 5), *sums, Column(_("结果"), 9)], rows)
+    each = [_("%(box)s发出 %(issued)s、收回 %(returned)s") % {"box": name, **vars(one)} for name, one in report.boxes]
     if len(vote.piles) > 1:
-        for at, pile in enumerate(vote.piles):
-            votes = _("、").join(f"{row.name} {row.piles[at].yes}" for post in report.posts for row in post.rows)
-            table = {"tables": _("、").join(map(str, pile.tables)), "n": pile.sums.papers, "votes": votes}
-            yield Paragraph(_("第 %(tables)s 桌 %(n)s 张，赞成票：%(votes)s") % table)
+        said = _("第 %(tables)s 桌计 %(n)s 张")
+        each += [said % {"tables": _("、").join(map(str, one.tables)), "n": one.sums.papers} for one in vote.piles]
+    if each:
+        yield Paragraph(_("；").join(each) + _("。"))
+    if report.posts:
+        yield _votes(report)
+    if report.sums and any(post.void > report.sums.void for post in report.posts):
+        yield Paragraph(wording.cited(rules, "void"))
     yield from map(Paragraph, report.notes)
 
 
@@ -138,38 +175,55 @@ def result(frame: Frame) -> list[Poster]:
         blocks.append(Framed(f"{heading}\n{names}", term + vacant, "good"))
     blocks.append(Paragraph(f"{frame.when} · {state.room} · {state.rules.name} · {plan.seats(state)}"))
     reports = count.reports(file)
-    blocks += [block for one in reports for block in _report(one)] if reports else [Paragraph(_("还没有选举结果。"))]
+    blocks += (
+        [block for one in reports for block in _report(one, state.rules)]
+        if reports
+        else [Paragraph(_("还没有选举结果。"))]
+    )
     gone = [f"{one.row} {one.withdrawn}" for one in plan.standing(file) if one.withdrawn]
     blocks += [Paragraph(_("退出的：%(who)s") % {"who": _("；").join(gone)})] if gone else []
     blocks.append(Signing([_("监票人"), _("主持人")]))
     dated = replace(frame, day=state.begun_on or frame.day)  # a later copy bears the day on which it hung
-    return [dated.poster(NOTICES["result"], blocks, paper="A3", dense=True)]
+    return [dated.poster(NOTICES["result"], blocks, paper="A3")]
 
 
-def lives(voter: Voter) -> str:
-    """Her building or hamlet. The wall does not say behind which door somebody lives, least of all who is away."""
-    place = voter.person.place if voter.person else None
-    if place and place.kind == Kind.DOOR and place.parent:
-        return place.parent.title
-    return place.title if place and place.kind != Kind.DOOR else ""
+def _homes(file: File) -> list[tuple[str, str]]:
+    """Each voter's building or hamlet, and her name. The wall does not say behind which door somebody lives."""
+    titles = {place.pk: title for place, title in register.parts(file)}
+    found = []
+    for voter in register.by_door(file):
+        place = voter.person.place if voter.person else None
+        if place and place.kind == Kind.DOOR:
+            place = place.parent
+        found.append((titles.get(place.pk, place.title) if place else "", voter.name))
+    return found
 
 
 def voters(frame: Frame) -> list[ListSheet]:
-    """The list that hangs."""
+    """The list that hangs. Neighbours share a line, so that thousands fit on a notice board."""
     file, rules = frame.file, frame.file.state.rules
     if file.row.meeting:
-        rows = [[one.name, ""] for one in file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE).order_by("pk")]
+        listed = [
+            ("", one.name) for one in file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE).order_by("pk")
+        ]
     else:
-        rows = [[one.name, lives(one)] for one in register.by_door(file)]
-    need(rows, _("名单上还没有人。"))
-    intro = [_("%(when)s 投票，共 %(n)s 位。") % {"when": frame.when, "n": len(rows)}]
+        listed = _homes(file)
+    need(listed, _("名单上还没有人。"))
+    rows = []
+    for home, pairs in groupby(listed, key=lambda pair: pair[0]):
+        names = [name for _home, name in pairs]
+        rows += [[home, *(names[at : at + ACROSS] + [""] * ACROSS)[:ACROSS]] for at in range(0, len(names), ACROSS)]
+    columns = [Column(_("住处"), 7), *[Column(_("姓名"), 4)] * ACROSS]
+    if file.row.meeting:
+        columns, rows = columns[1:], [row[1:] for row in rows]
+    intro = [_("%(when)s 投票，共 %(n)s 位。") % {"when": frame.when, "n": len(listed)}]
     if rules.objection_days:
         last = file.state.objections_until or frame.day + timedelta(days=rules.objection_days)
         intro.append(
             _("对名单有意见，请在 %(day)s以前（含当天）向选举委员会申诉。") % {"day": long_day(last)}
             + wording.cited(rules, "ruling_days")
         )
-    return [frame.table(NOTICES["list"], [Column(_("姓名")), Column(_("住处"))], rows, intro, row_mm=6)]
+    return [frame.table(NOTICES["list"], columns, rows, intro, row_mm=6)]
 
 
 def proxies(frame: Frame) -> list[ListSheet]:
@@ -203,7 +257,7 @@ def forms(frame: Frame) -> list[Record]:
     def blanks(*names: str) -> Facts:
         return Facts([(name, "") for name in names])
 
-    names = Table([Column(_("姓名")), Column(_("门牌")), Column(_("签名"))], [["", "", ""]] * 12, row_mm=11)
+    names = Table([Column(_("姓名")), Column(_("门牌")), Column(_("签名"))], [["", "", ""]] * 12, row_mm=12)
     words = Table([Column(_("名单哪里不对"))], [[""]], row_mm=70)
     signed = Signing([_("签名"), _("日期")])
     made = [

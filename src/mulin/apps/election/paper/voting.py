@@ -52,7 +52,7 @@ def ballots(frame: Frame, first: int) -> list[ElectionBallot]:
             title=title,
             vote=reasons.title(file.state, vote),
             contests=contests,
-            rule=_("候选人按姓氏笔画排列。") + how_to_mark() + _("不要写自己的名字。"),
+            rule=_("候选人按姓氏笔画排列。") + how_to_mark() + _("不要签名。"),
             write_in=_("另选他人"),
             seal=_("盖章处"),
             stub=_("存根 第 %(n)s 号") % {"n": f"{n:04}"},
@@ -113,22 +113,22 @@ def counting(frame: Frame) -> list[Record]:
     """For each table a sheet to count on by hand, beside the devices or while they have no power."""
     file = frame.file
     vote = current(file.state, "voting", "counting")
-    rows = []
+    rows, numbers = [], {line: n for n, line in enumerate(vote.ballot.lines, 1)}
     for post in vote.posts:
         title = wording.office(file.state.rules, post.key)
-        rows += [
-            [title, file.name(key), _("已退出") if key in vote.ballot.struck else "", "", ""] for key in post.names
-        ]
+        for key in post.names:
+            struck = _("已退出") if key in vote.ballot.struck else ""
+            rows.append([title, f"{numbers[post.key, key]}　{file.name(key)}", struck, "", ""])
         rows.append([title, "", "", "", ""])
     columns = [
         Column(_("职务"), 3),
-        Column(_("姓名"), 4),
-        Column(_("赞成（画正字）"), 9),
+        Column(_("姓名"), 7),
+        Column(_("赞成（画正字）"), 8),
         Column(_("反对"), 3),
-        Column(_("合计"), 3),
+        Column(_("赞成合计"), 3),
     ]
     blocks: list[Block] = [
-        Paragraph(_("唱票人在每张票的背面用铅笔写上顺序号，从 1 起，先念号，再念记号。")),
+        Paragraph(_("唱票人在每张票的背面用铅笔写上顺序号，从 1 起，先念号，再念记号。") + _("另选的人写在空行里。")),
         Table(columns, rows, row_mm=12),
         Facts([(_("这一桌一共多少张"), ""), (_("整张无效"), "")]),
         Signing([str(one) for one in Seat.Role.labels]),

@@ -145,6 +145,7 @@ SHIPPED = {
             least_seats=3,
             list_days=0,
             objection_days=0,
+            ruling_days=0,
             proposers=1,
             surplus=Share(1, 5),
             turnout=Share(4, 5),

@@ -73,16 +73,17 @@
   set text(font: fonts.sans, size: 0.88em, cjk-latin-spacing: none)
   set par(first-line-indent: 0pt, justify: false, leading: 0.4em)
   let written = it.row_mm >= 12
+  // A strut gives a row to write in its height, and lets it grow round a long text.
+  let high(cell) = if written { grid(columns: (0pt, 1fr), block(height: (it.row_mm - 2) * 1mm), cell) } else { cell }
   // A table of a vote stays whole.
   block(above: 0.9em, below: 0.9em, width: 100%, breakable: it.rows.len() > 6 or written, table(
     columns: it.columns.map(c => c.share * 1fr),
-    rows: (auto, ..it.rows.map(_ => if it.row_mm > 0 and written { it.row_mm * 1mm } else { auto })),
-    inset: (x: 0.5em, y: if it.rows.len() > 12 { 0.4em } else { 0.55em }), // a long one keeps to its page
+    inset: (x, y) => (x: 0.5em, y: if written and y > 0 { 1mm } else if it.rows.len() > 12 { 0.4em } else { 0.55em }), // a long one keeps to its page
     align: (x, y) => horizon + sides.at(it.columns.at(x).align),
     fill: (x, y) => if y == 0 { bamboo } else if calc.even(y) and not written { rgb("#f6f3ec") },
     stroke: (x, y) => if written { 0.06em + soft } else { (bottom: 0.05em + hair) },
     table.header(repeat: true, ..it.columns.map(c => text(fill: white, strong(c.title)))),
-    ..it.rows.map(row => row.map(cell => table.cell(breakable: false, cell))).flatten(),
+    ..it.rows.map(row => (high(row.first()), ..row.slice(1)).map(cell => table.cell(breakable: false, cell))).flatten(),
   ))
 }
 

@@ -60,7 +60,7 @@
   let longest = calc.max(..it.title.map(line => line.clusters().len()))
   let grown = (72pt, 60pt, 52pt, 44pt).filter(s => s * k <= words * 2 and s * longest <= 210mm - 2 * wall-margin)
   align(center, title(
-    (grown + (38pt, 34pt, 30pt, 27pt, 25pt, 23pt)).map(s => s * k), lines: calc.max(3, it.title.len()), leading: 0.4em,
+    (grown + (38pt, 34pt, 30pt, 27pt, 25pt, 23pt)).map(s => s * k), lines: calc.max(if it.at("dense", default: false) { 1 } else { 3 }, it.title.len()), leading: 0.4em,
     balanced: true, it.title.join(linebreak()),
   ))
 }
