@@ -186,3 +186,12 @@ def test_cached_parts_follow_the_register_and_the_viewer(hall, world, monkeypatc
     assert "已退出" not in typist.get(page).text
     candidates.withdraw(order=8, reason="搬走了", **hall.how)
     assert all("已退出" in typist.get(address).text for address in (page, public))
+
+
+def test_the_register_names_door_ground_and_proxy(town, world):
+    voters.enrol(people=[world.wang, "不在册的人"], ground="resident", **town.how)
+    voters.give_proxy(voter=town.lines[0], holder=town.lines[1], on=town.state.hung_on("list"), **town.how)
+    page = signed_in("office-1", "office", world.street).get(reverse("election:register", args=[town.number])).text
+    assert f"<p>{world.door.title} · 户籍不在这里，在这里常住</p>" in page
+    assert "不在册的人</a><p>户籍不在这里" in page
+    assert all(words in page for words in ("由选民01代", 'value="notice"', "名单上有 14 位"))

@@ -91,11 +91,6 @@ class Voter(models.Model):
     class Meta:
         constraints = [models.UniqueConstraint(fields=["election", "person"], name="election_voter_once")]
 
-    @property
-    def why(self) -> str:
-        """Her ground in words. `get_ground_display` translates all of them for every line."""
-        return str(self.Ground(self.ground).label)
-
 
 class Objection(models.Model):
     """What somebody says against the voters' list, and the ruling on it."""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
 from uuid import UUID
 
 from django.core.paginator import Paginator
@@ -15,6 +17,7 @@ from mulin.apps.election.actions import opening, voters
 from mulin.apps.election.desk.acts import Act, Acts, when
 from mulin.apps.election.forms import people as forms
 from mulin.apps.election.forms.opening import NoticeForm
+from mulin.apps.election.models import Voter
 from mulin.apps.election.policies import VERB
 from mulin.apps.election.queries import plan, register
 from mulin.apps.election.queries.file import read
@@ -22,8 +25,10 @@ from mulin.apps.election.rules import ballots
 from mulin.core import gate
 from mulin.core.meetings.views.asked import ROWS
 from mulin.core.pages import Request, page
+from mulin.core.places.models import Place
 from mulin.core.places.normal import tidy
 
+DOOR = ("kind", "name", "name_en")  # what the title of a place is made of
 REGISTER = {
     "voter": Act(_("登记一位选民"), forms.VoterForm, voters.enrol),
     "notice": Act(_("记下贴出的公告"), NoticeForm, opening.hang),
@@ -45,6 +50,12 @@ CANDIDATE = {
 }
 
 
+def _line(row: Mapping[str, Any]) -> dict[str, Any]:
+    """A voter with her door and her ground in words."""
+    home = Place(**{name: row[f"person__place__{name}"] or "" for name in DOOR})
+    return {**row, "door": home.title, "why": Voter.Ground(row["ground"]).label}
+
+
 @page(verb=VERB, post=True)
 def voters_list(request: Request, number: str) -> HttpResponse:
     """The register with its objections. Representatives are listed at their meeting."""
@@ -57,20 +68,21 @@ def voters_list(request: Request, number: str) -> HttpResponse:
     rows = file.row.voters.filter(name__contains=words) if words else file.row.voters.all()
     waiting = any(one.upheld is None for one in state.objections)
     objections = file.row.objections.select_related("text", "ruling", "person") if state.objections else []
-    rows = rows.select_related("person__place", "holder", "box").order_by("-pk")
-    door = ("person__place__kind", "person__place__name", "person__place__name_en")
-    shown = Paginator(rows.only("election", "uuid", "name", "ground", "holder__name", "box__name", *door), ROWS)
+    door = (f"person__place__{name}" for name in DOOR)
+    shown = Paginator(rows.order_by("-pk").values("uuid", "name", "ground", "holder__name", "box__name", *door), ROWS)
     if not words:
         shown.count = file.headcount[0]
     against = list(ballots.against_list(state, file.headcount[0])) if live else []
+    changes = live and not (state.running and timezone.localdate() >= state.day)
+    lines = None if state.rules.by_meeting else shown.get_page(request.GET.get("page"))
     context = {
-        "page": None if state.rules.by_meeting else shown.get_page(request.GET.get("page")),
+        "page": lines,
+        "lines": map(_line, lines or ()),
         "words": words,
         "against": against,
         "objections": list(zip(objections, state.objections, strict=True)),
-        "left": file.row.voters.filter(person__left_on__isnull=False).values("uuid", "name")[:ROWS] if live else [],
+        "left": file.row.voters.filter(person__left_on__isnull=False).values("uuid", "name")[:ROWS] if changes else [],
     }
-    changes = live and not (state.running and timezone.localdate() >= state.day)
     first = when(ruling=waiting, voter=changes and not state.rules.by_meeting, notice=against)
     return acts.page(
         "register", "".join(first[:1]), [*first, *when(objection=changes and state.objections_until)], **context
