@@ -8,9 +8,7 @@ from typing import cast
 
 import pytest
 from django.core.cache import cache
-from django.db import connection
 from django.db.models import Q, QuerySet
-from django.test.utils import CaptureQueriesContext
 
 from mulin.apps.voice.actions import answering
 from mulin.apps.voice.models import Matter
@@ -130,16 +128,3 @@ def test_a_kind_is_only_built_where_its_sign_stands(monkeypatch: pytest.MonkeyPa
     assert owed.waiting(Viewer(grants=(Grant(kind.verb, world.yx.path),)), now=later()) == []
     assert len(owed.waiting(world.worker, now=later())) == 1
     assert built == [world.worker]
-
-
-def test_a_daily_kind_asks_the_same_all_day() -> None:
-    """Its queryset is built for midnight and kept."""
-    world, day = build(), midnight(date(2026, 3, 2))
-    grants = tuple(Grant(verb, world.gh.path) for verb in {kind.verb for kind in owed.kinds()})
-    viewer = replace(world.worker, groups=world.unit.groups, grants=grants)
-    for kind in (kind for kind in owed.kinds() if kind.daily):
-        with CaptureQueriesContext(connection) as asked:
-            for now in (day, day + timedelta(hours=23, minutes=59)):
-                list(kind.rows(viewer, now))
-        first, last = (query["sql"] for query in asked)
-        assert first == last, kind.name

@@ -116,7 +116,6 @@ DESK = (
         "pencil-line",
         verb="voice.record",
         near=("/desk/stack/", "/desk/paper/", "/desk/hers/"),
-        daily=True,
     ),
     _Entry(
         "reports:office",
@@ -124,7 +123,6 @@ DESK = (
         "layers",
         verb="office.see",
         near=("/desk/topics/", "/desk/categories/"),
-        daily=True,
     ),
     _Entry("diary:diary", _("日记"), "book-open", verb="voice.record", daily=True),
     _Entry("voice:desk", _("事项"), "list-checks", verb="voice.read", near=("/desk/matter/",), daily=True),

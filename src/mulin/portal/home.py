@@ -17,7 +17,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.matters import SHOWN, Filters, counts, matters, told
 from mulin.apps.voice.queries.paging import part
-from mulin.apps.voice.queries.today import Today, today
+from mulin.apps.voice.queries.today import today
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core.gate import PASSER_BY
 from mulin.core.pages import Request, page
@@ -25,13 +25,13 @@ from mulin.core.places.queries import homes
 from mulin.core.places.walking import ways_known
 from mulin.core.records import owed
 from mulin.core.records.days import local_day
-from mulin.core.records.fragment_cache import built, until_changed
+from mulin.core.records.fragment_cache import built
 from mulin.core.records.queries import latest_day
 from mulin.portal.calendar import soon
 from mulin.portal.community import latest
 from mulin.portal.frame import duty
 from mulin.portal.page_cache import cached_page, cached_rows
-from mulin.portal.tasks import drawn
+from mulin.portal.tasks import grouped
 
 FRESH = timedelta(days=30)
 
@@ -103,11 +103,12 @@ def desk(request: Request) -> HttpResponse:
                 return redirect(task.url)
         return redirect("access:logins" if viewer.can_somewhere("access.manage") else "home")
     now = timezone.now()
-
-    def read() -> tuple[Today, str, int]:
-        tasks = owed.waiting(viewer, now=now)
-        calls = sum(task.kind.name == "voice.call" for task in tasks)
-        return today(viewer, now=now), drawn(tasks, viewer, local_day(now)), calls
-
-    found, tasks, calls = until_changed(read, viewer, "today", now=now)
-    return render(request, "portal/desk.html", {"today": found, "tasks": tasks, "calls": calls, "now": now})
+    tasks = owed.waiting(viewer, now=now)
+    context = {
+        "today": today(viewer, now=now),
+        "task_groups": grouped(tasks, viewer, local_day(now)),
+        "calls": sum(task.kind.name == "voice.call" for task in tasks),
+        "now": now,
+        "day": local_day(now),
+    }
+    return render(request, "portal/desk.html", context)

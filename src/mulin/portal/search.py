@@ -15,11 +15,8 @@ from typing import Any
 from django.db.models import Prefetch, Q, QuerySet
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
-from django.template.loader import render_to_string
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.functional import Promise
-from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
@@ -36,7 +33,6 @@ from mulin.core.people import queries as people
 from mulin.core.people.models import Person
 from mulin.core.places.queries import community_path
 from mulin.core.records import search as search_index
-from mulin.core.records.fragment_cache import until_changed
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import BadNumber, parse
 from mulin.core.typed import plain
@@ -199,18 +195,21 @@ def search(request: Request) -> HttpResponse:
     others = [source for source in sources if source.code == request.GET.get("kind")]
     asked = request.GET.get("page", "")
     number = min(max(int(asked), 1), DEEPEST) if asked.isdecimal() and len(asked) < 4 else 1
-    context = {"words": words, "chosen": bool(own or others), "number": number, "deepest": number == DEEPEST}
-
-    def found() -> SafeString:
-        if own:
-            shown = [_shown(own, viewer, words, (number - 1) * ROWS, ROWS)]
-        elif others:
-            shown = _others(others, request, words, (number - 1) * ROWS, ROWS)
-        else:
-            shown = [_shown(section, viewer, words, 0, FEW) for section in sections]
-            shown = [one for one in (*shown, *_others(sources, request, words, 0, FEW)) if one.hits]
-        return render_to_string("portal/found.html", {**context, "shown": shown}, request)
-
-    results = until_changed(found, viewer, request.get_full_path(), now=timezone.now()) if normal(words) else ""
-    template = "portal/search.html" if works else "portal/search_all.html"
-    return render(request, template, {**context, "results": results})
+    if not normal(words):
+        shown = []
+    elif own:
+        shown = [_shown(own, viewer, words, (number - 1) * ROWS, ROWS)]
+    elif others:
+        shown = _others(others, request, words, (number - 1) * ROWS, ROWS)
+    else:
+        shown = [_shown(section, viewer, words, 0, FEW) for section in sections]
+        shown = [one for one in (*shown, *_others(sources, request, words, 0, FEW)) if one.hits]
+    context = {
+        "words": words,
+        "none": normal(words) and not shown,
+        "shown": shown,
+        "chosen": bool(own or others),
+        "number": number,
+        "deepest": number == DEEPEST,
+    }
+    return render(request, "portal/search.html" if works else "portal/search_all.html", context)

@@ -9,7 +9,6 @@ from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
-from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -49,14 +48,6 @@ def grouped(tasks: list[owed.Task], viewer: Viewer, today: date, most: int = FEW
     return list(groups.values())
 
 
-def drawn(tasks: list[owed.Task], viewer: Viewer, today: date, most: int = FEW) -> str:
-    """The groups without the form round them, whose token must not be cached; empty without tasks."""
-    if not tasks:
-        return ""
-    context = {"task_groups": grouped(tasks, viewer, today, most), "viewer": viewer, "day": today}
-    return render_to_string("portal/task_groups.html", context)
-
-
 def _take(request: Request) -> HttpResponse:
     taking = "take" in request.POST
     kind, _space, key = request.POST.get("take" if taking else "leave", "").partition(" ")
@@ -74,5 +65,5 @@ def task_list(request: Request) -> HttpResponse:
     now, viewer = timezone.now(), request.viewer
     tasks = owed.waiting(viewer, now=now, only=request.GET.get("kind", ""))
     shown = Paginator(tasks, ROWS).get_page(request.GET.get("page"))
-    context = {"page": shown, "tasks": drawn(list(shown), viewer, local_day(now), ROWS)}
+    context = {"page": shown, "task_groups": grouped(list(shown), viewer, local_day(now), ROWS), "day": local_day(now)}
     return render(request, "portal/task_list.html", context)

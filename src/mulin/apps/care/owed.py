@@ -56,7 +56,6 @@ def _follow_ups(name: str, title: str | Promise, which: Q, *, urgent: bool = Fal
         urgent=urgent,
         place=OF_PAIR,
         sign=owed.Sign(FollowUp, waits, OF_PAIR),
-        daily=True,
     )
 
 
@@ -98,7 +97,6 @@ def register() -> None:
             url=lambda _key: f"{reverse('care:desk')}?show={pairs.ALONE}",
             by="assessed_by",
             place=HOME,
-            daily=True,
         ),
         Kind(
             "care.answers",
@@ -139,7 +137,6 @@ def register() -> None:
             by="run__made_by",
             covers=("care.Pair.next_due",),
             place=HOME,
-            daily=True,
         ),
         Kind(
             "care.slip",
@@ -180,7 +177,6 @@ def register() -> None:
             by="assessed_by",
             covers=("care.Assessment.expires_on",),
             place=HOME,
-            daily=True,
         ),
         Kind(
             "care.training",
@@ -194,7 +190,6 @@ def register() -> None:
             by="added_by",
             covers=("care.Helper.trained_until",),
             place=HOME,
-            daily=True,
         ),
         Kind(
             "care.ask",

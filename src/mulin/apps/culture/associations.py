@@ -153,7 +153,6 @@ def register() -> None:
             rows=_unposted,
             day="last_day",
             place="group__place_path",
-            daily=True,
         ),
     )
     personal_data.register(

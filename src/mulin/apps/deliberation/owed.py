@@ -232,7 +232,6 @@ def _of_resolutions() -> list[Kind]:
             key="resolution__thread__number",
             url=_page("deliberation:resolution"),
             place="resolution__place_path",
-            daily=True,
         ),
         Kind(
             "resolutions.duty",
@@ -245,7 +244,6 @@ def _of_resolutions() -> list[Kind]:
             url=lambda key: reverse("deliberation:duty", args=[UUID(key)]),
             covers=("deliberation.Duty.due_on",),
             place="resolution__place_path",
-            daily=True,
         ),
     ]
 

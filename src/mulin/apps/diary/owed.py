@@ -42,7 +42,6 @@ def register() -> None:
             url=_diary,
             whose="viewer",
             covers=("diary.DiaryThing.due_on",),
-            daily=True,
         ),
         owed.Kind(
             name="voice.diary_follow",
@@ -55,6 +54,5 @@ def register() -> None:
             url=_diary,
             whose="viewer",
             covers=("diary.DiaryEntry.follow_on",),
-            daily=True,
         ),
     )

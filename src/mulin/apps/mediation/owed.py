@@ -27,6 +27,5 @@ def register() -> None:
             covers=("mediation.Case.due_on",),
             place="place__path",
             sign=owed.Sign(Case, Q(due_on__isnull=False), "place__path"),
-            daily=True,
         )
     )

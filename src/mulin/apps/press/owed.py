@@ -90,7 +90,6 @@ def register() -> None:
             title=_("改退回来的稿子"),
             verb=WRITE,
             rows=_returned,
-            daily=True,
             whose="viewer",
             sign=owed.Sign(Article, Q(state=State.DRAFT, reviews__isnull=False)),
         ),

@@ -63,7 +63,6 @@ def register() -> None:
             url=_page("loans", "?pile=late"),
             covers=("sharing.Loan.due_on", "sharing.Loan.ends_at"),
             **station,
-            daily=True,
         ),
         owed.Kind(
             "sharing.box",

@@ -108,7 +108,6 @@ def register() -> None:
             url=_page("help"),
             by="arranger",
             sign=owed.Sign(Help, Q(state=State.ASKED)),
-            daily=True,
         ),
         Kind(
             "hours.record",
@@ -135,7 +134,6 @@ def register() -> None:
             key="uuid",
             url=_page("help"),
             by="arranger",
-            daily=True,
         ),
         Kind(
             "hours.application",
@@ -149,7 +147,6 @@ def register() -> None:
             url=_page("application"),
             by="entered_by",
             sign=owed.Sign(Application, Q(state=Application.State.ASKED)),
-            daily=True,
         ),
         Kind(
             "hours.close",
@@ -161,7 +158,6 @@ def register() -> None:
             text="person__name",
             key="person__uuid",
             url=_page("account"),
-            daily=True,
         ),
         Kind(
             "hours.clearing",
@@ -186,7 +182,6 @@ def register() -> None:
             text=Value(""),
             key="uuid",
             url=_list("report"),
-            daily=True,
         ),
         Kind(
             "hours.rules",

@@ -55,7 +55,6 @@ def register() -> None:
             url=_matter,
             covers=("voice.Commitment.due_on",),
             place=OF_MATTER,
-            daily=True,
         ),
         owed.Kind(
             name="voice.later_day",
@@ -79,7 +78,6 @@ def register() -> None:
             key="thread__number",
             url=lambda _number: reverse("voice:calls"),
             covers=("voice.Matter.window_ends",),
-            daily=True,
         ),
         owed.Kind(
             name="voice.call",

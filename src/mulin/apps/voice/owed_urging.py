@@ -61,7 +61,6 @@ def _kind(name: str, title: str | Promise, verb: str, rows: Callable[[Viewer, da
         url=lambda number: reverse(page, args=[number]),
         place=PLACE,
         sign=(WATCHED if name == "watched" else URGED) if verb else None,
-        daily=True,
     )
 
 

@@ -36,6 +36,5 @@ def register() -> None:
             text=Value(""),
             key="uuid",
             url=lambda _key: reverse("notifications:waiting"),
-            daily=True,
         )
     )

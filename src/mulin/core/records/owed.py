@@ -2,17 +2,15 @@
 
 An app registers each kind in `AppConfig.ready`. Nothing is stored here: a task is a row of the app that still waits,
 so it ends with the action that settles it. All kinds are read in one query. Building that query costs more than running
-it, and most kinds have nothing on most days, so a cheap one before it asks which kinds have a `Sign`. The queryset of a
-`daily` kind is built once a day for each viewer, and run every time.
+it, and most kinds have nothing on most days, so a cheap one before it asks which kinds have a `Sign`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from copy import copy
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
-from functools import cache, lru_cache
+from functools import cache
 from typing import Any, Literal
 
 from django.db.models import Expression, F, Q, QuerySet, Value
@@ -20,11 +18,10 @@ from django.db.models.query import EmptyQuerySet
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import local_day
 from mulin.core.records.lines import Line, cells, day_of, moment_of
 
 Column = str | Expression
-KEPT = 1024  # querysets of daily kinds: some twenty for each worker
 
 
 @dataclass(frozen=True, eq=False)
@@ -39,7 +36,7 @@ class Sign:
     place: str = "place_path"
 
 
-@dataclass(frozen=True, eq=False)
+@dataclass(frozen=True)
 class Kind:
     """One kind of task.
 
@@ -72,8 +69,6 @@ class Kind:
         The column with the path of its place, whose head answers for it. If not given, the row's `place_path`.
     sign
         Where it is missing, `rows` is not even built.
-    daily
-        `rows` depends on nothing but the viewer and the local day.
     """
 
     name: str
@@ -93,7 +88,6 @@ class Kind:
     whose: Literal["anyone", "viewer", "named"] = "anyone"
     place: str = ""
     sign: Sign | None = None
-    daily: bool = False
 
 
 @dataclass(frozen=True)
@@ -134,19 +128,15 @@ def last_moment(column: str) -> Expression:
 
 def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     """All that waits for the viewer, or `only` one kind: urgent tasks, today's appointments, then by the last day."""
-    verbs, today = {"", *viewer.verbs}, local_day(now)
-    viewer = copy(viewer)  # a request's viewer is lazy, and would keep the request alive in `_daily_part`
+    verbs = {"", *(grant.verb for grant in viewer.grants)}
     asked = [kind for kind in _KINDS.values() if only in {"", kind.name} and kind.verb in verbs]
-    found = (
-        _daily_part(kind, viewer, today) if kind.daily else _part(kind, viewer, now)
-        for kind in (asked if only else _signed(asked, viewer))
-    )
-    parts = [part for part in found if part is not None]
+    found = ((kind, kind.rows(viewer, now)) for kind in (asked if only else _signed(asked, viewer)))
+    parts = [_part(kind, rows) for kind, rows in found if not isinstance(rows, EmptyQuerySet)]
     if not parts:
         return []
-    tasks = []
+    tasks, today = [], local_day(now)
     last_day = cache(lambda due, day: due(day) if due else day)  # counting working days is dear, and days repeat
-    for (line,) in parts[0].union(*parts[1:], all=True).all():
+    for (line,) in parts[0].union(*parts[1:], all=True):
         name, key, written, by, place, text = cells(line, 6)
         kind, day = _KINDS[name], day_of(written) if written else today
         at = moment_of(written) if kind.timed else None
@@ -161,16 +151,7 @@ def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     return sorted(tasks, key=turn)
 
 
-@lru_cache(KEPT)
-def _daily_part(kind: Kind, viewer: Viewer, today: date) -> QuerySet[Any, tuple[str]] | None:
-    """Only its copies are ever run, so it holds no rows."""
-    return _part(kind, viewer, midnight(today))
-
-
-def _part(kind: Kind, viewer: Viewer, now: datetime) -> QuerySet[Any, tuple[str]] | None:
-    rows = kind.rows(viewer, now)
-    if isinstance(rows, EmptyQuerySet):
-        return None
+def _part(kind: Kind, rows: QuerySet[Any]) -> QuerySet[Any, tuple[str]]:
     own = any(field.name == "place_path" for field in rows.model._meta.fields)  # noqa: SLF001 - Django's documented options
     place = kind.place or ("place_path" if own else Value(""))
     return rows.order_by().values_list(

@@ -34,7 +34,6 @@ from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import asked_place, communities
 from mulin.core.records.days import local_day
-from mulin.core.records.fragment_cache import until_changed
 
 SPAN = 3
 SHORT = ("running", "late", "week", "climbed")  # what the table of communities tells apart
@@ -75,7 +74,7 @@ def _table(found: Overview) -> SafeString:
 def office(request: Request) -> HttpResponse:
     """The whole sub-district at a glance; every figure leads to its rows."""
     viewer, now = request.viewer, timezone.now()
-    found = until_changed(lambda: _overview(viewer, now), viewer, "office", now=now)
+    found = _overview(viewer, now)
     to = reverse("reports:month_rows", args=[found.month.text, "heard"])
 
     def heard(place: str = "", key: str = "") -> str:

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime
 
 from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
-from django.template.loader import render_to_string
 from django.utils import timezone
-from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import intake
@@ -32,19 +29,27 @@ from mulin.core.groups.models import Group
 from mulin.core.pages import Request, page
 from mulin.core.records import owed
 from mulin.core.records.days import local_day
-from mulin.core.records.fragment_cache import until_changed
 from mulin.core.submit import status, submit
 
 SPAN = 3  # months of the three rates
 
 
-def _work(request: Request, units: tuple[int, ...], unit: Group | None, now: datetime) -> SafeString:
+@page(unit=True)
+def unit_home(request: Request) -> HttpResponse:
+    """What is on this unit's table, the clock that ends first on top; a warning comes before lateness is public."""
     viewer = request.viewer
+    now = timezone.now()
+    groups = units_of(viewer.groups)
+    unit = groups[0] if groups else None
+    units = tuple(row.pk for row in groups)
+    if file := matters_saved(request, "手上的事", gate.visible(theirs(units), viewer, "export")):
+        return file
     figures, shown, rows = held(units, request.GET.get("page"), now=now)
     narrow = replace(span_of(now, SPAN), unit=str(unit.uuid)) if unit else span_of(now, SPAN)
     three = rates.three(narrow, now=now, least=rates.least_on(local_day(now)))
     offered, climbed = held_by_others(units=units, uuids=viewer.groups)
     context = {
+        "unit": unit,
         "page": shown,
         "rows": rows,
         "warnings": sum(row.nearness is Nearness.SOON for row in rows),
@@ -58,20 +63,7 @@ def _work(request: Request, units: tuple[int, ...], unit: Group | None, now: dat
         "link": f"span={SPAN}&unit={unit.uuid}" if unit else "",
         "now": now,
     }
-    return render_to_string("voice/unit_work.html", context, request)
-
-
-@page(unit=True)
-def unit_home(request: Request) -> HttpResponse:
-    """What is on this unit's table, the clock that ends first on top; a warning comes before lateness is public."""
-    viewer, now = request.viewer, timezone.now()
-    groups = units_of(viewer.groups)
-    unit = groups[0] if groups else None
-    units = tuple(row.pk for row in groups)
-    if file := matters_saved(request, "手上的事", gate.visible(theirs(units), viewer, "export")):
-        return file
-    work = until_changed(lambda: _work(request, units, unit, now), viewer, request.get_full_path(), now=now)
-    return render(request, "voice/unit_home.html", {"unit": unit, "work": work})
+    return render(request, "voice/unit_home.html", context)
 
 
 @page(unit=True, post=True)
