@@ -45,7 +45,9 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
     rules = Poll(world.committee, "residents").state.rules
     assert (rules.proxies, rules.void, rules.list_days, rules.margin) == (2, "whole", 25, "each")
     assert rules_on("residents", running.today, world.yx.path).list_days == 20
-    assert "居民会议 · 《城市居民委员会组织法》第 17 条" in Client().get("/procedures/residents/?place=GH").text
+    page = Client().get("/procedures/residents/?place=GH").text
+    assert "居民会议 · 《城市居民委员会组织法》第 17 条" in page
+    assert "施行日期没有核对" not in page
 
 
 def test_what_the_office_has_set_binds_a_community(world, office):

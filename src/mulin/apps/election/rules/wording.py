@@ -122,7 +122,7 @@ def figures(rules: Rules) -> Iterator[Figure]:
             law = citation(SHIPPED[rules.code].source(name))
             if law and not cited:  # a stricter local figure
                 said = f"{said} · {law}"
-            yield Figure(name, str(title), words[name], said, checked, bool(law), cited.law.since if cited else None)
+            yield Figure(name, str(title), words[name], said, checked, bool(law), law.law.since if law else None)
 
 
 def figure(rules: Rules, name: str) -> Figure:
