@@ -112,19 +112,6 @@ class MeetingCalled:
 
 
 @dataclass(frozen=True)
-class MeetingTaken:
-    """Somebody is about to write on a meeting that takes up other threads: an app in which she is a party refuses.
-
-    `person` is the uuid of her resident's record, where her login has one.
-    """
-
-    meeting: str
-    name: str
-    person: str
-    at: datetime
-
-
-@dataclass(frozen=True)
 class SittingChanged:
     """A sitting broke off for lack of people, or the one after it was opened."""
 

@@ -17,9 +17,10 @@ class ElectionConfig(AppConfig):
         from mulin.apps.election import checks, entry_text, news, owed, personal_data, policies, procedures, retention  # noqa: PLC0415
         from mulin.apps.election.actions import opening, results  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
+        from mulin.core.meetings.actions.transition import guards  # noqa: PLC0415
 
         for part in (checks, personal_data, retention, owed, policies, entry_text, news, procedures):
             part.register()
         events.subscribe(events.MeetingCalled, opening.on_meeting_called)
-        events.subscribe(events.MeetingTaken, opening.on_meeting_taken)
         events.subscribe(events.PledgeTaken, results.on_pledge_taken)
+        guards.append(opening.refuse_candidate)

@@ -13,7 +13,7 @@ from mulin.apps.election.models import Election
 from mulin.apps.election.policies import VERB, concerned
 from mulin.apps.election.rules import preparing
 from mulin.apps.election.rules.usual import Rules
-from mulin.core.events import MeetingCalled, MeetingTaken
+from mulin.core.events import MeetingCalled
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, Kind
 from mulin.core.groups.serving import serving
@@ -150,9 +150,9 @@ def on_meeting_called(event: MeetingCalled) -> None:
             _move(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
 
 
-def on_meeting_taken(event: MeetingTaken) -> None:
+def refuse_candidate(meeting: str, by: Viewer) -> None:
     """The meeting's list and sign-in say who votes, so a candidate may not keep them."""
-    hers = concerned(event.name, event.person).filter(election__meeting__thread__number=event.meeting)
+    hers = concerned(by.name, by.person).filter(election__meeting__thread__number=meeting)
     stands = hers.exclude(election__phase__in=ENDED).exists()
     need(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
 

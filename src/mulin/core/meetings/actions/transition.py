@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from mulin.core.events import MeetingTaken, publish
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions.informing import inform
@@ -21,6 +20,9 @@ from mulin.core.records import idempotency
 from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import Line, Writer, writing
+
+# Asked with a meeting's number before somebody writes on it; an app refuses a party to what the meeting takes up.
+guards: list[Callable[[str, Viewer], None]] = []
 
 
 @dataclass
@@ -115,7 +117,8 @@ def transition(
         if need:
             need_at(by, "meeting.call", held.meeting.place_path)
             if any(item.about for item in held.state.items.values()):
-                publish(MeetingTaken(number, by.name, by.person, now))
+                for guard in guards:
+                    guard(number, by)
         held.again, before = idempotency.claim(token, now=now) is not None, held.state
         yield held
         if not held.again:
