@@ -164,3 +164,11 @@ class TokenForm(forms.Form):
     """A form that is done once: its token goes into the action's transaction."""
 
     key = TokenField(required=False)
+
+    def begin_at_mistake(self) -> None:
+        """Put whoever types with the keyboard alone into the first field that is wrong."""
+        wrong = next((name for name in self.fields if name in self.errors), None)
+        if wrong:
+            for field in self.fields.values():
+                field.widget.attrs.pop("autofocus", None)
+            self.fields[wrong].widget.attrs["autofocus"] = True
