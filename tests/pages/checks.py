@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass, field
+import os
 from urllib.parse import urlsplit
 
 from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import ConsoleMessage, Error, Page, Request
+from playwright.sync_api import ConsoleMessage, Error, Page, Response
 
-AXE = Axe()
+SOAK = bool(os.environ.get("MULIN_SOAK"))
+# Every window gets this once (conftest.py), so that 570 KB are not sent and compiled again for each page.
+AXE = f"window.loadAxe = function () {{ {Axe().axe_script}\n}};"
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22a", "wcag22aa", "best-practice"]
 BODY = {"m": 18, "l": 22.5, "xl": 30}  # CSS pixels; MIIT 2021 asks for text up to 30
 DESK_BODY = {"m": 16, "l": 20, "xl": 26.66}
 TARGET = {"m": 44, "l": 60, "xl": 60}
-LOOK = "(options) => axe.run(options).then((found) => JSON.stringify(found.violations))"  # what passed is not sent over
 SMALLEST = 16
 LEAST_LINE = 1.5
 
@@ -62,6 +63,8 @@ MEASURE = """({target, smallest, line}) => {
   }
   return {
     small, tiny, tight, keyless, wide: wide.slice(-6),
+    outside: performance.getEntriesByType("resource").map((one) => one.name)
+      .filter((url) => new URL(url).origin !== location.origin),
     body: parseFloat(getComputedStyle(document.body).fontSize),
     styled: document.querySelectorAll("[style]").length,
     inline: document.querySelectorAll("style, script:not([src])").length,
@@ -71,10 +74,51 @@ MEASURE = """({target, smallest, line}) => {
   };
 }"""
 
+# Two of axe's rules cost more than all the others together. Unless `thorough`, each runs only on a page where a
+# quick look leaves a doubt: text that may be faint, targets under 24 px or on top of each other.
+LOOK = r"""async ({tags, thorough}) => {
+  const shown = [...document.body.querySelectorAll("*")].filter((e) => {
+    if (!e.checkVisibility()) return false;
+    const r = e.getBoundingClientRect();
+    return r.width > 1 && r.height > 1 && r.right > 0;
+  });
+  const luminance = (colour) => {
+    if (!colour.startsWith("rgb(")) return NaN;  // translucent
+    const [r, g, b] = colour.match(/[\d.]+/g).map((v) => v / 255)
+      .map((v) => (v <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4));
+    return 0.2126 * r + 0.7152 * g + 0.0722 * b;
+  };
+  const behind = (e) => {
+    if (!e) return 1;
+    const s = getComputedStyle(e);
+    if (s.backgroundColor !== "rgba(0, 0, 0, 0)") return luminance(s.backgroundColor);
+    return /absolute|fixed|sticky/.test(s.position) ? NaN : behind(e.parentElement);  // it may lie over anything
+  };
+  const faint = (e) => {
+    const s = getComputedStyle(e);
+    if (s.opacity > 0 && s.opacity < 1) return true;
+    const text = e.matches("input, select") || [...e.childNodes].some((n) => n instanceof Text && n.data.trim());
+    if (!text || e.matches("[type=checkbox], [type=radio]")) return false;
+    const pair = [luminance(s.color) + 0.05, behind(e) + 0.05];
+    return !(Math.max(...pair) / Math.min(...pair) >= 4.5);
+  };
+  // the page scrolls under the tabs, which axe does not count as covering
+  const targets = shown.filter((e) => e.tabIndex >= 0 && !e.closest(".tabs"))
+    .map((e) => (e.matches("[type=checkbox], [type=radio]") && e.closest("label") || e).getBoundingClientRect());
+  const crowded = (a, n) => Math.min(a.width, a.height) < 24 || targets.slice(0, n).some((b) =>
+    Math.min(a.right - b.left, b.right - a.left, a.bottom - b.top, b.bottom - a.top) > 2);
+  const rules = {
+    "color-contrast": {enabled: thorough || shown.some(faint)},
+    "target-size": {enabled: thorough || targets.some(crowded)},
+  };
+  if (!window.axe) loadAxe();
+  const found = await axe.run({runOnly: tags, rules, resultTypes: ["violations"], selectors: false});
+  return JSON.stringify(found.violations);
+}"""
 
 # The page as it is sent, before any script: its headings beside those now seen, and the forms only a script could send.
-BARE = """async () => {
-  const sent = new DOMParser().parseFromString(await (await fetch(location.href)).text(), "text/html");
+BARE = """(html) => {
+  const sent = new DOMParser().parseFromString(html, "text/html");
   const headings = (page) => [...page.querySelectorAll("h1, h2")].filter((e) => !e.closest("[hidden]"))
     .map((e) => e.textContent.replace(/\\s+/g, " ").trim());
   const stuck = [...sent.forms].filter((form) => ![...form.elements].some((e) =>
@@ -83,48 +127,9 @@ BARE = """async () => {
 }"""
 
 
-@dataclass
-class Watch:
-    """What a page asked for and complained about while it was open."""
-
-    host: str
-    outside: list[str] = field(default_factory=list)
-    complaints: list[str] = field(default_factory=list)
-
-    def request(self, request: Request) -> None:
-        there = urlsplit(request.url)
-        if there.scheme in {"http", "https", "ws", "wss"} and there.netloc != self.host:
-            self.outside.append(request.url)
-
-    def console(self, message: ConsoleMessage) -> None:
-        if "Content Security Policy" in message.text or "Content-Security-Policy" in message.text:
-            self.complaints.append(message.text)
-
-    def error(self, error: Error) -> None:
-        self.complaints.append(str(error))
-
-    def stop(self, page: Page) -> None:
-        """Listen no longer: the window is used for the next page."""
-        page.remove_listener("request", self.request)
-        page.remove_listener("console", self.console)
-        page.remove_listener("pageerror", self.error)
-
-
-def watch(page: Page, url: str) -> Watch:
-    """Listen to the page from now on."""
-    ear = Watch(urlsplit(url).netloc)
-    page.on("request", ear.request)
-    page.on("console", ear.console)
-    page.on("pageerror", ear.error)
-    return ear
-
-
-def accessible(page: Page) -> list[str]:
+def accessible(page: Page, *, thorough: bool = SOAK) -> list[str]:
     """Violations that axe finds, in a line each with the first element concerned."""
-    page.evaluate(AXE.axe_script)
-    found = json.loads(
-        page.evaluate(LOOK, {"runOnly": {"type": "tag", "values": RULES}, "resultTypes": ["violations"]})
-    )
+    found = json.loads(page.evaluate(LOOK, {"tags": RULES, "thorough": thorough}))
     return [f"{v['id']}: {v['help']}: {[n['html'][:160] for n in v['nodes'][:2]]}" for v in found]
 
 
@@ -133,7 +138,7 @@ def faults(page: Page, size: str, *, desk: bool = False, axe: bool = True) -> li
     limits = {"target": TARGET["m"] if desk else TARGET[size], "smallest": SMALLEST, "line": LEAST_LINE}
     seen = page.evaluate(MEASURE, limits)
     body = (DESK_BODY if desk else BODY)[size]
-    wrong = [f"{what}: {thing}" for what in ("small", "tiny", "tight", "wide") for thing in seen[what]]
+    wrong = [f"{what}: {thing}" for what in ("small", "tiny", "tight", "wide", "outside") for thing in seen[what]]
     wrong += [f"{seen[what]} × {what}" for what in ("styled", "inline", "adopted") if seen[what]]
     if abs(seen["body"] - body) > 0.05:
         wrong.append(f"body text is {seen['body']} px, not {body}")
@@ -149,22 +154,34 @@ def resized(page: Page, size: str) -> None:
     page.evaluate("(size) => { document.documentElement.dataset.size = size; }", size)
 
 
-def needs_script(page: Page) -> list[str]:
+def needs_script(page: Page, sent: Response) -> list[str]:
     """What somebody misses on the open page whose browser runs no script."""
-    found = page.evaluate(BARE)
+    found = page.evaluate(BARE, sent.text())
     missing = [f"heading: {text}" for text in found["seen"] if text not in found["sent"]]
     return missing + [f"form without a button: {form}" for form in found["stuck"]]
 
 
-def check_page(page: Page, url: str, size: str, *, desk: bool = False, axe: bool = True, status: int = 200) -> None:
+def check_page(page: Page, url: str, size: str, *, desk: bool = False, axe: bool = True, status: int = 200) -> Response:
     """Open the address and insist on every rule."""
-    ear = watch(page, url)
+    complaints: list[str] = []
+
+    def console(message: ConsoleMessage) -> None:
+        if "Content Security Policy" in message.text or "Content-Security-Policy" in message.text:
+            complaints.append(message.text)
+
+    def error(thrown: Error) -> None:
+        complaints.append(str(thrown))
+
+    page.on("console", console)
+    page.on("pageerror", error)
     try:
         response = page.goto(url)
-        wrong = faults(page, size, desk=desk, axe=axe)
-    finally:
-        ear.stop(page)
+        wrong = faults(page, size, desk=desk, axe=axe) + complaints
+    finally:  # the window is used for the next page
+        page.remove_listener("console", console)
+        page.remove_listener("pageerror", error)
     assert response is not None
     assert response.status == status, f"{url} answers {response.status}"
-    wrong += [f"leaves the host: {there}" for there in ear.outside] + ear.complaints
+    assert urlsplit(page.url).netloc == urlsplit(url).netloc, f"{url} leads to {page.url}"
     assert not wrong, f"{url} at {size}:\n" + "\n".join(wrong)
+    return response

@@ -10,15 +10,21 @@ from typing import Any
 
 import pytest
 from django.conf import settings as plain_settings
+from django.contrib.staticfiles.handlers import StaticFilesHandler
 from django.core.cache import cache
+from django.utils.decorators import method_decorator
+from django.views.decorators.cache import cache_control
 from playwright.sync_api import Browser, BrowserContext, Page, ViewportSize, expect
 from pytest_django.live_server_helper import LiveServer
 
 from tests.pages import samples
+from tests.pages.checks import AXE
+from tests.pages.phones import CONTEXT
 from tests.snapshot import Snapshot, taken
 
-CHROMIUM = shutil.which("chromium")
-ADVICE = "no chromium: apt-get install --no-install-recommends chromium fonts-noto-cjk"
+# The whole browser works too, but it draws toolbars that nobody sees: five seconds more at each start.
+CHROMIUM = shutil.which("chromium-headless-shell") or shutil.which("chromium")
+ADVICE = "no chromium: apt-get install --no-install-recommends chromium-headless-shell fonts-noto-cjk"
 expect.set_options(timeout=30_000)  # as long as every other wait: the machine may be busy
 WINDOWS: dict[str, ViewportSize] = {
     "m": {"width": 390, "height": 844},
@@ -42,6 +48,13 @@ def browser_type_launch_args() -> Iterator[dict[str, object]]:
 @pytest.fixture(autouse=True)
 def _quick_passwords(settings: Any) -> None:
     settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+
+
+@pytest.fixture(autouse=True)
+def _static_files_are_cached(monkeypatch: pytest.MonkeyPatch) -> None:
+    """As in production; else the browser asks for fifteen files again with every page."""
+    for_years = method_decorator(cache_control(max_age=10**9))  # the browser's clock is not that of the tests
+    monkeypatch.setattr(StaticFilesHandler, "serve", for_years(StaticFilesHandler.serve))
 
 
 @pytest.fixture(scope="session")
@@ -82,9 +95,8 @@ def windows(browser: Browser) -> Iterator[Callable[..., Page]]:
         server: LiveServer, size: str, *, script: bool = True, cookies: dict[str, str] | None = None, width: int = 0
     ) -> Page:
         if (size, script) not in made:
-            context = browser.new_context(
-                viewport=WINDOWS[size], has_touch=True, java_script_enabled=script, locale="zh-CN"
-            )
+            context = browser.new_context(viewport=WINDOWS[size], has_touch=True, java_script_enabled=script, **CONTEXT)
+            context.add_init_script(AXE)
             made[size, script] = context, context.new_page()
         context, page = made[size, script]
         if "/count/" in page.url:  # a seat that polls without its cookie reloads, and aborts the test's next `goto`

@@ -15,6 +15,13 @@ from tests import world as street
 from tests.browsers import signed_in
 
 HOME = "/desk/diary/"
+CONTEXT: dict[str, Any] = {"locale": "zh-CN", "reduced_motion": "reduce"}  # smooth scrolling would draw every frame
+
+
+def cut_off(page: Page) -> None:
+    """The connection dies. The HTTP cache goes too: it would hide a file that the service worker did not keep."""
+    page.context.set_offline(True)
+    page.context.new_cdp_session(page).send("Network.clearBrowserCache")
 
 
 def processes(profile: Path) -> list[int]:
@@ -39,7 +46,7 @@ class Phone:
 
     def _open(self) -> BrowserContext:
         context = self.playwright.chromium.launch_persistent_context(
-            str(self.profile), viewport={"width": 390, "height": 844}, locale="zh-CN", **self.launch
+            str(self.profile), viewport={"width": 390, "height": 844}, **CONTEXT, **self.launch
         )
         context.clock.install(time=time.time())  # the phone has the time of the tests, as the server does
         return context

@@ -24,7 +24,6 @@ def test_outcome_takes_the_focus_and_a_mistake_leads_to_its_question(
     server: LiveServer, windows: Callable[..., Page]
 ) -> None:
     page = windows(server, "m")
-    page.emulate_media(reduced_motion="reduce")
     page.goto(server.url + "/gallery/")
     form = page.locator("form[data-draft]")
     form.evaluate("(form) => { form.noValidate = true; form.requestSubmit(); }")
@@ -46,7 +45,6 @@ def test_outcome_takes_the_focus_and_a_mistake_leads_to_its_question(
     page.locator("#id_answer_1").check()
     form.locator("button.button--primary").click()
     expect(page.locator("[data-outcome=success]")).to_be_focused()
-    page.emulate_media(reduced_motion="null")
 
 
 def test_long_field_keeps_a_draft_for_its_writer_until_it_arrived(

@@ -13,7 +13,7 @@ from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.diary.models import DiaryEntry
 from tests import world as street
-from tests.pages.phones import Phone, all_sent, change, drafts, owner, write
+from tests.pages.phones import Phone, all_sent, change, cut_off, drafts, owner, write
 
 
 @pytest.fixture
@@ -39,7 +39,7 @@ def test_what_two_devices_hold_arrives_once_and_whole(devices: tuple[Phone, Phon
         device.sign_in("gh-worker")
         page = device.open()
         page.wait_for_selector("[data-diary][data-ready]")
-        device.context.set_offline(True)
+        cut_off(page)
         pages.append(device.open())
     phone, tablet = pages
     write(phone, "两处都有的一条", "2026-03-02T09:00")  # first in the list

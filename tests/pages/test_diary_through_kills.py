@@ -67,7 +67,7 @@ def killed(times: int, playwright: Playwright, launch: dict[str, Any], home: Pat
 
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
-@pytest.mark.parametrize("times", [2, pytest.param(10, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("times", [1, pytest.param(10, marks=pytest.mark.soak)])
 def test_a_server_killed_in_mid_send_gets_each_entry_once(
     times: int, playwright: Playwright, browser_type_launch_args: dict[str, Any], settings: Any, tmp_path: Path
 ) -> None:

@@ -1,4 +1,4 @@
-"""Forty entries in a stairwell without a connection, the browser killed, opened again: exactly forty arrive."""
+"""Entries in a stairwell without a connection, the browser killed, opened again: each arrives once."""
 
 from __future__ import annotations
 
@@ -13,9 +13,7 @@ from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.diary.models import DiaryEntry
 from tests import world as street
-from tests.pages.phones import HOME, Phone, all_sent, drafts, owner, until, write, write_online
-
-MANY = 40
+from tests.pages.phones import HOME, Phone, all_sent, cut_off, drafts, owner, until, write, write_online
 
 
 @pytest.fixture
@@ -37,29 +35,30 @@ def phone(
 
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
-def test_forty_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone) -> None:
+@pytest.mark.parametrize("many", [12, pytest.param(40, marks=pytest.mark.soak)])
+def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, many: int) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
     page.wait_for_selector("[data-diary][data-ready]")
-    phone.context.set_offline(True)
+    cut_off(phone.page())
     page = phone.open()
-    minutes = [(7 * n) % MANY for n in range(MANY)]  # not written in the order in which things were heard
+    minutes = [(7 * n) % many for n in range(many)]  # not written in the order in which things were heard
     for minute in minutes:
         write(page, f"第{minute}件", f"2026-03-02T10:{minute:02}")
-    assert drafts(page) == MANY
+    assert drafts(page) == many
     page.fill("[name=text]", "没写完的半句")
     until(page, "async o => (await kept.noted('typing:' + o))?.text", "没写完的半句")
 
     phone.kill()
-    phone.context.set_offline(True)
+    cut_off(phone.page())
     page = phone.open()
-    assert drafts(page) == MANY
+    assert drafts(page) == many
     assert page.input_value("[name=text]") == "没写完的半句"
     kept = page.evaluate("async o => kept.of(o)", owner(page))
 
     phone.context.set_offline(False)  # the session went with the browser: nothing is lost, she is asked to sign in
     page.wait_for_selector("[data-standing] a[href*='/in/']")
-    assert (drafts(page), DiaryEntry.objects.count()) == (MANY, 0)
+    assert (drafts(page), DiaryEntry.objects.count()) == (many, 0)
 
     phone.sign_in("gh-colleague")  # a colleague on the same phone neither sees nor sends them
     page = phone.open()
@@ -72,12 +71,12 @@ def test_forty_entries_survive_a_dead_connection_and_a_killed_browser(phone: Pho
     page = phone.open()
     all_sent(page)
     heard = list(DiaryEntry.objects.order_by("heard_at").values_list("text", flat=True))
-    assert heard == [f"第{minute}件" for minute in range(MANY)]
+    assert heard == [f"第{minute}件" for minute in range(many)]
 
     page.evaluate("async all => { for (const one of all) await kept.put(one); }", kept)  # the answer never came
     page = phone.open()
     all_sent(page)
-    assert DiaryEntry.objects.count() == MANY
+    assert DiaryEntry.objects.count() == many
     assert set(DiaryEntry.objects.values_list("author", flat=True)) == {f"login:{owner(page)}"}
 
 

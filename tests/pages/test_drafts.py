@@ -21,9 +21,9 @@ KEPT = "localStorage.getItem('draft:gallery')"
 @pytest.fixture
 def window(server: LiveServer, windows: Callable[..., Page]) -> Page:
     page = windows(server, "m")
-    page.goto(server.url + "/gallery/")
+    page.goto(server.url + "/robots.txt")  # the cheapest page of this origin
     page.evaluate("localStorage.clear()")
-    page.reload()
+    page.goto(server.url + "/gallery/")
     return page
 
 

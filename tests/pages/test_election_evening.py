@@ -14,6 +14,7 @@ from mulin.apps.election.models import Sheet
 from mulin.core.records import checks
 from tests.apps.election.polls import CREW, Poll
 from tests.browsers import signed_in
+from tests.pages.phones import CONTEXT, cut_off
 from tests.world import build
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
@@ -45,7 +46,7 @@ def hear(page: Page, number: int, marks: str) -> None:
 @pytest.fixture
 def devices(browser: Browser) -> Iterator[list[Page]]:
     cache.clear()
-    contexts = [browser.new_context(locale="zh-CN") for _ in range(4)]
+    contexts = [browser.new_context(**CONTEXT) for _ in range(4)]
     yield [one.new_page() for one in contexts]
     for one in contexts:
         one.close()
@@ -87,7 +88,7 @@ def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
         if number == 2:
             expect(keeper.get_by_text("第 1 桌第 2 张：两人录得不一样")).to_be_visible()
             press(judge, "甲录的对")
-            second.context.set_offline(True)
+            cut_off(second)
         if number == 4:
             second.reload()  # as after a power cut: the device alone knows where it was
     assert not Sheet.objects.filter(number__gt=2).exclude(second="").exists()

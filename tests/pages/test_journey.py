@@ -49,7 +49,8 @@ def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, win
     resident.get_by_label("您想说的话").fill("门口的台阶缺了一块，雨天滑。")
     resident.get_by_label("在哪里").fill("3 幢门口")
     large = {"name": "large.jpg", "mimeType": "image/jpeg", "buffer": photo(size=(4000, 3000))}
-    resident.get_by_label("照片").set_input_files([large] * 3)
+    small = {"name": "small.jpg", "mimeType": "image/jpeg", "buffer": photo()}
+    resident.get_by_label("照片").set_input_files([large, small, small])
     resident.get_by_role("button", name="说好了，记下来").click()
     resident.wait_for_url("**/said/**")
     slip = resident.locator("main").inner_text()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable
 
 import pytest
@@ -10,12 +9,11 @@ from playwright.sync_api import Page
 from pytest_django.live_server_helper import LiveServer
 
 from tests.pages import samples
-from tests.pages.checks import check_page, faults, needs_script, resized
+from tests.pages.checks import SOAK, accessible, check_page, faults, needs_script, resized
 from tests.pages.conftest import WINDOWS
 from tests.pages.samples import Sample
 
 Window = Callable[..., Page]
-SOAK = bool(os.environ.get("MULIN_SOAK"))
 
 
 def test_every_address_is_sampled_or_said_to_be_no_page() -> None:
@@ -30,20 +28,20 @@ def test_every_address_is_sampled_or_said_to_be_no_page() -> None:
 @pytest.mark.browser
 @pytest.mark.parametrize("sample", samples.PAGES, ids=str)
 def test_page_is_kind_to_old_eyes_and_hands(sample: Sample, server: LiveServer, windows: Window) -> None:
-    """Every state in the largest print at 320 px; the first two of a page also with axe, the first also in English.
+    """Every state in the largest print at 320 px, and in the standard print at 390 px with axe.
 
-    With MULIN_SOAK every state gets every check.
+    The first state of a page also in the large print and in English; with MULIN_SOAK every state.
     """
     url, cookies = server.url + sample.url(), sample.cookies()
-    earlier = 0 if SOAK else sum(one.name == sample.name for one in samples.PAGES[: samples.PAGES.index(sample)])
+    first = SOAK or sample is next(one for one in samples.PAGES if one.name == sample.name)
     window = windows(server, "xl", cookies=cookies)
-    check_page(window, url, "xl", desk=sample.desk, axe=False, status=sample.status)
-    assert not needs_script(window)
-    for size in ("m",) if earlier else ("l", "m"):
-        window.set_viewport_size(WINDOWS[size])
+    sent = check_page(window, url, "xl", desk=sample.desk, axe=False, status=sample.status)
+    assert not needs_script(window, sent)
+    window.set_viewport_size(WINDOWS["m"])
+    for size in ("l", "m") if first else ("m",):
         resized(window, size)
-        assert not faults(window, size, desk=sample.desk, axe=size == "m" and earlier < 2), size
-    if not earlier:
+        assert not faults(window, size, desk=sample.desk, axe=size == "m"), size
+    if first:
         english = windows(server, "xl", cookies={**cookies, "language": "en"})
         check_page(english, url, "xl", desk=sample.desk, axe=False, status=sample.status)
 
@@ -55,7 +53,8 @@ def test_gallery_on_a_desktop_and_in_both_languages(
     path: str, language: str, server: LiveServer, windows: Window
 ) -> None:
     window = windows(server, "m", cookies={"language": language}, width=1280)
-    check_page(window, server.url + path, "m", desk="desk" in path)
+    check_page(window, server.url + path, "m", desk="desk" in path, axe=False)
+    assert not accessible(window, thorough=True)
 
 
 @pytest.mark.browser
@@ -78,11 +77,38 @@ def test_form_that_lost_its_token_gives_the_words_back(server: LiveServer, windo
     assert window.locator(".trouble a.button--primary").get_attribute("href") == server.url + "/gallery/"
 
 
+PLANT = """([html, style]) => {
+  document.querySelector("main").insertAdjacentHTML("beforeend", `<div id="planted">${html}</div>`);
+  Object.assign(document.querySelector("#planted > :last-child").style, style);
+}"""
+LINK, WORDS = '<a class="button" href="/">字</a>', "<p>看不清的字</p>"
+
+
+@pytest.mark.browser
+@pytest.mark.parametrize(
+    ("fault", "html", "style"),
+    [
+        ("color-contrast", WORDS, {"color": "#777"}),
+        ("color-contrast", WORDS, {"color": "rgba(0, 0, 0, .3)"}),
+        ("color-contrast", f"<div>{WORDS}</div>", {"background": "#555"}),
+        ("color-contrast", f"<div>{WORDS}</div>", {"opacity": "0.3"}),
+        ("target-size", LINK * 2, {"position": "absolute", "left": "2rem"}),
+    ],
+    ids=["grey", "translucent", "dark ground", "faded", "covered"],
+)
+def test_quick_look_leaves_these_to_axe(
+    fault: str, html: str, style: dict[str, str], server: LiveServer, windows: Window
+) -> None:
+    window = windows(server, "m")
+    window.goto(server.url + "/slip/")
+    window.evaluate(PLANT, [html, style])
+    assert [found.partition(":")[0] for found in accessible(window)] == [fault]
+
+
 @pytest.mark.browser
 def test_rules_can_fail(server: LiveServer, windows: Window) -> None:
     window = windows(server, "m")
-    window.goto(server.url + "/gallery/")
-    assert not faults(window, "m")
+    sent = check_page(window, server.url + "/slip/", "m")
     window.evaluate(
         """() => {
           const link = Object.assign(document.createElement("a"), {href: "/", textContent: "x", className: "planted"});
@@ -97,7 +123,7 @@ def test_rules_can_fail(server: LiveServer, windows: Window) -> None:
           document.title = "";
         }"""
     )
-    found = "\n".join([*faults(window, "m", axe=False), *needs_script(window)])
+    found = "\n".join([*faults(window, "m", axe=False), *needs_script(window, sent)])
     for fault in (
         "small: <a planted>",
         "tiny: <a planted>",

@@ -16,7 +16,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core.meetings.models import AgendaItem, Attendance
 from mulin.core.records import checks
 from tests.apps.deliberation.evenings import NAMES, Evening, begin
-from tests.pages.phones import Phone
+from tests.pages.phones import Phone, cut_off
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
@@ -69,7 +69,7 @@ def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop
     page.click("#begin button")
     page.wait_for_selector("#room[data-phase=open][data-ready]")
 
-    laptop.context.set_offline(True)
+    cut_off(page)
     page = laptop.open()  # the browser was closed and opened again: the room is still there
     says(page, "1", "北门晚上没有灯")
     says(page, "沈国强", "垃圾没人收")
@@ -101,7 +101,7 @@ def test_a_whole_evening_without_a_connection(laptop: Laptop) -> None:
     """Opened once before; then signing in, opening, moving, counting, all of it arrives when there is one again."""
     page = laptop.open()
     page.wait_for_selector("#room[data-ready]")
-    laptop.context.set_offline(True)
+    cut_off(page)
     for name in NAMES[:5]:
         typed(page, "coming", name)
     page.click("#begin button")
