@@ -8,6 +8,7 @@ from datetime import date, timedelta
 
 import pytest
 from django.http import Http404
+from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.election.actions import boxes, candidates, counting, opening, results
@@ -253,6 +254,11 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
     with pytest.raises(Refusal, match="先由党员和居民推荐"):
         candidates.check(order=1, checker="街道党工委", **poll.how)
     assert poll.vote(["o-oo-"] * 30).elected == []  # residents recommend too
+    shown = Client().get(f"/elections/{poll.how['number']}/").content.decode()
+    assert "发出 30 张" in shown
+    assert "有选举权的 30 位" not in shown
+    with pytest.raises(Refusal, match="推荐的人还不是正式候选人"):
+        poll.vote(["o-oo"] * 20)
     for order in (1, 2, 3, 4):
         candidates.check(order=order, checker="街道党工委", **poll.how)
     assert poll.vote(["o-oo"] * 10 + ["-oo-"] * 5 + ["o---"]).elected == ["丁一", "冯三"]  # 10 of 16 is not half of 20

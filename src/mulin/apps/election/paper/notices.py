@@ -138,14 +138,10 @@ def _votes(report: count.Report) -> Table:
 
 
 def _report(report: count.Report, rules: Rules) -> Iterator[Block]:
-    vote, papers = report.vote, report.vote.papers
+    vote = report.vote
     yield Heading(report.title)
     if vote.due:
-        said = _(
-            "有选举权的 %(due)s 位；印 %(printed)s 张，发出 %(issued)s 张，"
-            "写坏 %(spoiled)s 张，剩下 %(left)s 张；收回 %(returned)s 张。"
-        )
-        said %= {**vars(papers), "due": vote.due, "printed": vote.printed}
+        said = report.papers
         if report.sums:
             facts = {"void": report.sums.void, "decided": len(vote.decided)}
             said += _("其中整张无效 %(void)s 张，经监票人决定的 %(decided)s 张。") % facts

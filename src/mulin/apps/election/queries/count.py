@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from itertools import chain, repeat
 
 from django.db.models import Count, Max, Q, QuerySet
+from django.utils.translation import gettext as _
 
 from mulin.apps.election.models import Sheet, Table
 from mulin.apps.election.queries.file import File
@@ -117,6 +118,14 @@ class Report:
     notes: list[str]
     posts: list[Post]
     boxes: list[tuple[str, Papers]]
+
+    @property
+    def papers(self) -> str:
+        """What became of the ballots. A recommendation is open to all, so it names no number of voters."""
+        vote = self.vote
+        said = _("印 %(printed)s 张，发出 %(issued)s 张，写坏 %(spoiled)s 张，剩下 %(left)s 张；收回 %(returned)s 张。")
+        due = "" if vote.recommending else _("有选举权的 %(due)s 位；") % {"due": vote.due}
+        return due + said % {**vars(vote.papers), "printed": vote.printed}
 
     @property
     def piles(self) -> list[tuple[Pile, list[tuple[str, tally.Line]]]]:

@@ -79,8 +79,11 @@ def against_candidates(state: State) -> Iterator[str]:
     waiting = sum(not (one.checked or one.withdrawn or one.written) for one in state.runners.values())
     if waiting and not state.rules.recommends:
         yield _("还有 %(n)s 位候选人没有审查资格。") % {"n": waiting}
-    else:
-        yield from too_few(state, next_ballot(state))
+        return
+    lacking = list(too_few(state, next_ballot(state)))
+    if lacking and waiting and any(vote.recommending and vote.piles for vote in state.votes):
+        yield _("推荐的人还不是正式候选人。上级党委确定以后，请点名字记下。")
+    yield from lacking
 
 
 def against_list(state: State, listed: int) -> Iterator[str]:
