@@ -10,7 +10,9 @@ import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from urllib.parse import quote
+from urllib.parse import quote, urlsplit, urlunsplit
+
+import psycopg
 
 
 class NoPostgres(RuntimeError):  # noqa: N818
@@ -78,3 +80,15 @@ def cluster(*, durable: bool = False) -> Iterator[str]:
             run(str(bin_folder / "pg_ctl"), "-D", str(data), "-m", "immediate", "stop")
     finally:
         shutil.rmtree(folder, ignore_errors=True)
+
+
+@contextmanager
+def empty_database(url: str, name: str) -> Iterator[str]:
+    """A new database beside the one of that address."""
+    with psycopg.connect(url, autocommit=True) as plain:
+        plain.execute(f'CREATE DATABASE "{name}" TEMPLATE template0')
+    try:
+        yield urlunsplit(urlsplit(url)._replace(path=f"/{name}"))
+    finally:
+        with psycopg.connect(url, autocommit=True) as plain:
+            plain.execute(f'DROP DATABASE "{name}" WITH (FORCE)')

@@ -2,30 +2,43 @@
 
 from __future__ import annotations
 
+import fcntl
 import hashlib
 import os
 import shutil
 import sqlite3
 import subprocess
+import sys
 from contextlib import closing
 from pathlib import Path
 
 import django
+import psycopg
 from django.db import connection
 
-from tests.cluster import binaries
+from mulin.project.moving import schemas
+from mulin.project.moving.target import with_schema
+from tests.cluster import binaries, empty_database
 
 ROOT = Path(__file__).resolve().parent.parent
 DUMP = ROOT / "src/mulin/project/demo/tables.sql"
 SHELF = ROOT / ".pytest_cache" / "migrated"
 
 
-def _kept() -> Path:
+def _kept(vendor: str) -> Path:
     """Where they lie, if a run before left them."""
     text = hashlib.sha256(repr(django.VERSION).encode())
     for path in sorted((ROOT / "src").rglob("migrations/*.py")):
         text.update(path.read_bytes())
-    return SHELF / f"{text.hexdigest()[:16]}.{connection.vendor}"
+    SHELF.mkdir(parents=True, exist_ok=True)
+    return SHELF / f"{text.hexdigest()[:16]}.{vendor}"
+
+
+def _put(part: Path, kept: Path) -> None:
+    """Keep a finished file, in the place of older ones."""
+    part.replace(kept)
+    for old in {*SHELF.glob(f"*{kept.suffix}")} - {kept}:
+        old.unlink(missing_ok=True)
 
 
 def _postgres(program: str, *words: str) -> None:
@@ -36,42 +49,63 @@ def _postgres(program: str, *words: str) -> None:
     subprocess.run([binaries() / program, *words], env=env, check=True, stdout=subprocess.DEVNULL)
 
 
+def _settle(url: str, source: str, target: str) -> None:
+    with psycopg.connect(url) as plain:
+        schemas.settle(plain.cursor(), source=source, target=target)
+
+
+def _load(database: str, url: str) -> None:
+    """Load the tables into a PostgreSQL database. The first process to ask migrates, on the server of that address.
+
+    This is the one time that the suite migrates PostgreSQL from nothing, so it does it the harder way: in a schema.
+    """
+    kept = _kept("postgresql")
+    with (SHELF / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not kept.exists():
+            with empty_database(url, f"migrated_{os.getpid()}") as new:
+                env = {**os.environ, "DATABASE_URL": with_schema(new, "street")}
+                subprocess.run(
+                    [sys.executable, "-m", "mulin", "migrate"], env=env, check=True, stdout=subprocess.DEVNULL
+                )
+                _settle(new, "street", schemas.DEFAULT)
+                _postgres("pg_dump", "--no-owner", "-f", str(SHELF / "part"), new)
+            _put(SHELF / "part", kept)
+    _postgres("psql", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-d", database, "-f", str(kept))
+
+
 def lend() -> bool:
-    """Make the test database from what is kept; False when nothing is, and it has yet to be migrated."""
-    kept, name = _kept(), connection.creation._get_test_db_name()
-    if connection.vendor == "sqlite":
-        Path(name).unlink(missing_ok=True)
-        if kept.exists():
-            shutil.copyfile(kept, name)
-        else:  # tests/project/test_move.py and the run on PostgreSQL migrate from nothing
-            with closing(sqlite3.connect(name)) as database:
-                database.executescript(DUMP.read_text(encoding="utf-8"))
-    else:
+    """Make the test database from what is kept; False when it has yet to be migrated and kept."""
+    name = connection.creation._get_test_db_name()
+    if connection.vendor == "postgresql":
         _postgres("dropdb", "--if-exists", "--force", name)
-        if kept.exists():
-            _postgres("createdb", name)
-            _postgres("psql", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-d", name, "-f", str(kept))
-    return kept.exists()
+        _postgres("createdb", name)
+        _load(name, os.environ["DATABASE_URL"])
+        return True
+    kept = _kept("sqlite")
+    Path(name).unlink(missing_ok=True)
+    if kept.exists():
+        shutil.copyfile(kept, name)
+        return True
+    with closing(sqlite3.connect(name)) as database:  # tests/project/test_move.py migrates SQLite from nothing
+        database.executescript(DUMP.read_text(encoding="utf-8"))
+    return False
 
 
-def furnish(home: Path, url: str = "") -> None:
-    """Give a new home its tables, in its folder or at that PostgreSQL address, once `django_db_setup` has made them."""
+def furnish(home: Path, url: str = "", schema: str = "") -> None:
+    """Give a new home its tables: at that PostgreSQL address, or in its folder once `django_db_setup` has made them."""
     home.mkdir(exist_ok=True)
-    if url:
-        _postgres("psql", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-d", url, "-f", str(_kept()))
-    else:
-        shutil.copyfile(_kept(), home / "mulin.sqlite3")
+    if not url:
+        shutil.copyfile(_kept("sqlite"), home / "mulin.sqlite3")
+        return
+    _load(url, url)
+    if schema:
+        _settle(url, schemas.DEFAULT, schema)
 
 
 def keep() -> None:
-    """Keep what the migrations just made, in the place of older ones."""
-    SHELF.mkdir(parents=True, exist_ok=True)
-    part = SHELF / f"{os.getpid()}.part"
-    if connection.vendor == "sqlite":
-        with connection.cursor() as cursor:
-            cursor.execute("VACUUM INTO %s", [str(part)])
-    else:
-        _postgres("pg_dump", "-f", str(part), connection.settings_dict["NAME"])
-    part.replace(_kept())
-    for old in {*SHELF.glob(f"*.{connection.vendor}")} - {_kept()}:
-        old.unlink(missing_ok=True)
+    """Keep what the migrations just made on SQLite."""
+    kept, part = _kept("sqlite"), SHELF / f"{os.getpid()}.part"
+    with connection.cursor() as cursor:
+        cursor.execute("VACUUM INTO %s", [str(part)])
+    _put(part, kept)

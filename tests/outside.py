@@ -17,8 +17,8 @@ ROOT = Path(__file__).resolve().parent.parent
 
 NURSERY = """
 import os, sys
-import django
-django.setup()
+from mulin.project.ready import prepare
+prepare()
 from tests.{module} import {function} as work
 for line in sys.stdin:
     pid = os.fork()

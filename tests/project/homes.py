@@ -10,9 +10,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
 from pathlib import Path
-from urllib.parse import urlsplit, urlunsplit
 
-import psycopg
 from django.db import connection
 from django.utils import timezone
 
@@ -24,6 +22,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.records import attachments
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Attachment
+from tests.cluster import empty_database
 from tests.world import World, build, photo
 
 SAID = "楼道灯不亮，𠮷大爷和𪚥阿姨摔过，备份里不该读到的原话"  # two signs of Extension B
@@ -86,31 +85,18 @@ class Home:
         assert done.returncode == 0, done.stdout[-2000:] + done.stderr
         return done.stdout
 
-    def ask(self, script: str) -> str:
-        """What a few lines of Python print there."""
+    def script(self, script: str) -> subprocess.CompletedProcess[str]:
+        """A few lines of Python, with Django set up."""
         setup = "from mulin.project.ready import prepare; prepare()\n"
-        done = subprocess.run(
+        return subprocess.run(
             [sys.executable, "-c", setup + script], env=self.env(), capture_output=True, text=True, check=False
         )
+
+    def ask(self, script: str) -> str:
+        """What a few lines of Python print there."""
+        done = self.script(script)
         assert done.returncode == 0, done.stderr
         return done.stdout.strip()
-
-
-def beside(url: str, name: str) -> str:
-    """The address of another database of the same cluster."""
-    return urlunsplit(urlsplit(url)._replace(path=f"/{name}"))
-
-
-@contextmanager
-def empty_database(url: str, name: str) -> Iterator[str]:
-    """A new database beside the one of that address."""
-    with psycopg.connect(url, autocommit=True) as plain:
-        plain.execute(f'CREATE DATABASE "{name}" TEMPLATE template0')
-    try:
-        yield beside(url, name)
-    finally:
-        with psycopg.connect(url, autocommit=True) as plain:
-            plain.execute(f'DROP DATABASE "{name}" WITH (FORCE)')
 
 
 @contextmanager

@@ -16,19 +16,19 @@ from django.utils import timezone
 from mulin.project.backup import making
 from mulin.project.backup.backup_folder import Rule, Shelf
 from tests import migrated
-from tests.project.homes import SAID, Home, empty_database, new_home, settle
+from tests.cluster import empty_database
+from tests.project.homes import SAID, Home, new_home, settle
 
 PRODUCTION = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOSTS": "127.0.0.1"}
 KILLED = """
 import os, signal, sys
 from importlib import import_module
 owner, name, after, *words = sys.argv[1:]
-os.environ["DJANGO_SETTINGS_MODULE"] = "mulin.project.settings"
 if words[0] == "restore":
     os.environ["MULIN_HOME"] = words[-1] + "/.restoring"
     os.makedirs(os.environ["MULIN_HOME"], exist_ok=True)
-import django
-django.setup()
+from mulin.project.ready import prepare
+prepare()
 module = import_module(owner.partition(":")[0])
 thing = getattr(module, owner.partition(":")[2]) if ":" in owner else module
 plain = getattr(thing, name)
@@ -43,9 +43,10 @@ sys.exit(main(words))
 LOOK = """
 from mulin.core.records.models import Attachment, Sealed
 from mulin.core.people.models import Person
+from mulin.core.records import checks
 import json
 print(json.dumps([sorted(Sealed.objects.values_list("text", flat=True)), Person.objects.count(),
-    [row.path for row in Attachment.objects.all()]], ensure_ascii=False))
+    [row.path for row in Attachment.objects.all()], [str(one) for one in checks.findings()]], ensure_ascii=False))
 """
 NO_ROOM = """
 import resource, runpy, sys
@@ -94,12 +95,12 @@ def restored_at_last(places: list[tuple[str, str, str]], tmp_path: Path) -> None
         done = home.run(*words)
         assert done.returncode == 0, done.stdout + done.stderr
         assert "finished" in done.stdout, "what was checked already is only put in its place"
-        texts, people, files = json.loads(home.ask(LOOK))
+        texts, people, files, findings = json.loads(home.ask(LOOK))
         assert SAID in texts
         assert people == made.manifest.counts["people_person"]
         assert files == [town.photo.path]
         assert (home.folder / "files" / town.photo.path).stat().st_size == town.photo.size
-        assert home.run("verify").returncode == 0
+        assert findings == []
         assert sorted(path.name for path in home.folder.iterdir() if path.name.startswith(".")) == []
         assert home.run(*words).returncode == 2, "an installation lives here now"
         if home.url:

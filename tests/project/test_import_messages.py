@@ -23,6 +23,11 @@ def world(db: None) -> World:
     return build()
 
 
+@pytest.fixture
+def _small_batches(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(messages, "BATCH", 20)
+
+
 def written(path: Path, rows: list[list[object]], encoding: str = "utf-8-sig") -> Path:
     with path.open("w", encoding=encoding, newline="") as file:
         csv.writer(file).writerows([HEAD, *rows])
@@ -41,13 +46,14 @@ def rows(count: int) -> list[list[object]]:
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-8", "gb18030"])
+@pytest.mark.usefixtures("_small_batches")
 def test_a_csv_of_any_common_encoding_comes_in_once(tmp_path: Path, world: World, encoding: str) -> None:
-    path = written(tmp_path / "m.csv", rows(230), encoding)
-    assert run(path, world, dry=True).new == 230
+    path = written(tmp_path / "m.csv", rows(23), encoding)
+    assert run(path, world, dry=True).new == 23
     assert Voice.objects.count() == 0
-    assert run(path, world).new == 230
+    assert run(path, world).new == 23
     again = run(path, world)
-    assert (again.new, again.known) == (0, 230)
+    assert (again.new, again.known) == (0, 23)
     voice = Voice.objects.select_related("words").first()
     assert voice is not None
     assert voice.words.text == "第0件\n说的话 0\n第二行"
@@ -58,12 +64,12 @@ def test_a_csv_of_any_common_encoding_comes_in_once(tmp_path: Path, world: World
 @pytest.mark.parametrize("encoding", ["utf-8", "gb18030"])
 def test_half_a_character_sends_back_its_row_only(tmp_path: Path, world: World, encoding: str) -> None:
     """Programs cut long texts off by bytes, in the middle of a character."""
-    given = rows(300)
+    given = rows(30)
     given[7][4] = "楼道灯"
     path = written(tmp_path / "m.csv", given, encoding)
     path.write_bytes(path.read_bytes().replace("楼道灯".encode(encoding), "楼道灯".encode(encoding)[:-1] + b"\x00"))
     outcome = run(path, world)
-    assert outcome.new == 299
+    assert outcome.new == 29
     [(_line, why, _cells)] = outcome.rejected
     assert "有的字坏了" in why
 
@@ -76,14 +82,15 @@ def test_an_xlsx_comes_in(tmp_path: Path, world: World) -> None:
     assert run(tmp_path / "m.xlsx", world).new == 3
 
 
+@pytest.mark.usefixtures("_small_batches")
 def test_three_broken_rows_of_many_are_named_and_the_rest_comes_in(tmp_path: Path, world: World) -> None:
-    given = rows(300)
+    given = rows(30)
     given[5][3] = "不是时间"
-    given[250][3] = "1899/1/1"
-    given[299][2] = given[299][4] = ""
+    given[25][3] = "1899/1/1"
+    given[29][2] = given[29][4] = ""
     outcome = run(written(tmp_path / "m.csv", given), world)
-    assert outcome.new == 297
-    assert [line for line, _why, _cells in outcome.rejected] == [7, 252, 301]
+    assert outcome.new == 27
+    assert [line for line, _why, _cells in outcome.rejected] == [7, 27, 31]
     messages.write_rejects(tmp_path / "back.csv", outcome)
     back = (tmp_path / "back.csv").read_text("utf-8-sig")
     assert "不是时间" in back

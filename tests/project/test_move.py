@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import os
 import signal
-import subprocess
-import sys
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -16,7 +13,8 @@ import pytest
 from mulin.project.moving import copying, schemas
 from mulin.project.moving.target import with_schema
 from tests import migrated
-from tests.project.homes import SAID, Home, empty_database
+from tests.cluster import empty_database
+from tests.project.homes import SAID, Home
 
 pytestmark = [pytest.mark.once, pytest.mark.django_db]
 
@@ -68,12 +66,34 @@ from mulin.core.people.models import Person
 print(a.missing(), Sealed.objects.create(text='').pk)
 print(Sealed.objects.filter(text={SAID!r}).count(), Person.objects.filter(name__contains='𪚥').count())
 """
+# Migrating from nothing takes over a minute: only the way back into a file does it.
+FURNISHED = """
+import os, sys
+from pathlib import Path
+from mulin.project.moving import command
+from tests import migrated
+def furnish(url, *_):
+    if url.startswith("sqlite"):
+        migrated.furnish(Path(command.environment(url)["MULIN_HOME"]))
+    else:
+        migrated.furnish(Path(os.environ["MULIN_HOME"]), TARGET, url.rpartition("schema=")[2])
+"""
+MOVE = """
+from mulin.project import cli
+plain = command._run
+def run(url, words, failed):
+    if words == command.MIGRATE:
+        furnish(url)
+        if SIGNAL:
+            os.kill(os.getpid(), SIGNAL)
+    plain(url, words, failed)
+command._run = run
+sys.exit(cli.main(["move", "--to", TARGET, "--schema", "street_a"]))
+"""
 HINDERED = """
 import sqlite3
-from pathlib import Path
 from unittest.mock import patch
-from mulin.project.moving import command, copying
-from tests import migrated
+from mulin.project.moving import copying
 plain = copying.copy
 def change(sign):
     with sqlite3.connect(FILE) as other:
@@ -86,57 +106,42 @@ def attempt(*target):
         command.move(*target, progress=lambda *_: None)
     except command.NotMoved as no:
         print(no)
-def lend(url, *_):
-    migrated.furnish(Path(command.environment(url)["MULIN_HOME"]))
-with patch.object(copying, "copy", copy), patch.object(command, "_run", lend):
+command._run = furnish
+with patch.object(copying, "copy", copy):
     attempt(f"sqlite:///{Path(FILE).parent}/other/mulin.sqlite3", "")
 change(0)
 attempt(TARGET, "street_w")
 """
 
 
-def killed(source: Home, database: str) -> None:
-    """Begin to move, and kill it when it has begun to write."""
-    began = subprocess.Popen(
-        [sys.executable, "-m", "mulin", "move", "--to", database, "--schema", "street_a"],
-        env=source.env(),
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-    )
-    until = time.monotonic() + 60
-    while "street_a_moving" not in listing(database):
-        assert began.poll() is None
-        assert time.monotonic() < until
-        time.sleep(0.02)
-    began.send_signal(signal.SIGKILL)
-    began.wait()
+@pytest.fixture(scope="module")
+def digests(source: Home) -> str:
+    return source.ask(DIGESTS)
 
 
 @pytest.fixture(scope="module")
 def moved(source: Home, database: str) -> Home:
     """The installation on PostgreSQL, where it came at the second try; the source is as it was."""
     before = (source.folder / "mulin.sqlite3").read_bytes()
-    killed(source, database)
+    killed = source.script(f"TARGET, SIGNAL = {database!r}, {signal.SIGKILL:d}\n{FURNISHED}{MOVE}")
+    assert killed.returncode == -signal.SIGKILL, killed.stderr
     assert listing(database) == {"street_a_moving"}, "a half installation under the name of a whole one"
-    done = source.run("move", "--to", database, "--schema", "street_a")  # verifies the target
-    assert done.returncode == 0, done.stdout + done.stderr
+    source.ask(f"TARGET, SIGNAL = {database!r}, 0\n{FURNISHED}{MOVE}")  # verifies the target
     assert listing(database) == {"street_a"}
     assert (source.folder / "mulin.sqlite3").read_bytes() == before
     return Home(source.folder, with_schema(database, "street_a"))
 
 
-def test_back_into_a_file(source: Home, moved: Home, tmp_path: Path) -> None:
+def test_back_into_a_file(moved: Home, digests: str, tmp_path: Path) -> None:
     """It stands before the test that writes to the moved installation."""
     back = tmp_path / "back" / "mulin.sqlite3"
     moved.succeeds("move", "--to", f"sqlite:///{back}")
-    assert Home(back.parent).ask(DIGESTS) == source.ask(DIGESTS)
+    assert Home(back.parent).ask(DIGESTS) == digests
     assert [path.name for path in back.parent.iterdir()] == ["mulin.sqlite3"]
 
 
-def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, database: str) -> None:
-    digests, *seen = moved.ask(DIGESTS + GOES_ON).splitlines()
-    assert digests == source.ask(DIGESTS)
-    assert seen == [f"[] {2**31 + 8}", "1 1"]
+def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, database: str, digests: str) -> None:
+    assert moved.ask(DIGESTS + GOES_ON).splitlines() == [digests, f"[] {2**31 + 8}", "1 1"]
     again = source.run("move", "--to", database, "--schema", "street_a")
     assert again.returncode == 2
     assert "不会覆盖" in again.stderr
@@ -144,9 +149,9 @@ def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, d
 
 def test_what_hinders_is_named_and_nothing_stays(source: Home, database: str, tmp_path: Path) -> None:
     """Somebody writes between the first and the last row; then a text the target cannot hold."""
-    home = Home(tmp_path)
-    (tmp_path / "mulin.sqlite3").write_bytes((source.folder / "mulin.sqlite3").read_bytes())
-    told = home.ask(f"FILE, TARGET = {str(tmp_path / 'mulin.sqlite3')!r}, {database!r}\n{HINDERED}").splitlines()
+    file = tmp_path / "mulin.sqlite3"
+    file.write_bytes((source.folder / "mulin.sqlite3").read_bytes())
+    told = Home(tmp_path).ask(f"FILE, TARGET = {str(file)!r}, {database!r}\n{FURNISHED}{HINDERED}").splitlines()
     assert "有人在写原来的库" in told[0]
     assert not list(tmp_path.glob("other/*"))
     assert "people_person" in told[1]

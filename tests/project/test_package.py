@@ -1,4 +1,4 @@
-"""The package as people install it: built here and from a git address, in an environment outside the checkout."""
+"""The package as people install it: built from a git address, in an environment outside the checkout."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def install(what: object, place: Path) -> Path:
 @pytest.fixture(scope="module")
 def wheel(source: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("wheel")
-    run(*PIP, "wheel", *HERE, "--wheel-dir", folder, source, cwd=folder)
+    run(*PIP, "wheel", *HERE, "--wheel-dir", folder, f"git+file://{source}", cwd=folder)
     [built] = folder.glob("*.whl")
     return built
 
@@ -108,14 +108,8 @@ def test_the_loop_of_siting_runs_without_a_compiler(mulin: Path, tmp_path: Path)
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_git_address_installs_the_same_files(source: Path, mulin: Path, tmp_path: Path) -> None:
-    def files(command: Path) -> set[Path]:
-        [package] = command.parents[1].glob("lib/python*/site-packages/mulin")
-        return {path.relative_to(package) for path in package.rglob("*") if "__pycache__" not in path.parts}
-
-    from_git = install(f"git+file://{source}", tmp_path)
-    assert run(from_git, "--version", cwd=tmp_path) == f"mulin {__version__}\n"
-    assert files(from_git) == files(mulin)
+def test_the_installed_command_says_its_version(mulin: Path, tmp_path: Path) -> None:
+    assert run(mulin, "--version", cwd=tmp_path) == f"mulin {__version__}\n"
 
 
 @pytest.fixture

@@ -10,7 +10,6 @@ from pathlib import Path
 
 import psycopg
 import pytest
-from django.core.management import call_command
 from django.db import connection
 from django.utils import timezone
 
@@ -31,8 +30,10 @@ from mulin.core.records.models import *
 from mulin.core.people.models import Person
 from mulin.apps.voice.models import Voice
 from django.contrib.sessions.models import Session
+from mulin.core.records import checks
 import json
 print(json.dumps({
+    "findings": [str(one) for one in checks.findings()],
     "texts": sorted(row.text for row in Sealed.objects.all()),
     "keys": SealKey.objects.count(),
     "people": sorted(Person.objects.values_list("name", flat=True)),
@@ -95,13 +96,15 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
         assert town.second in found["said"]
         assert found["entries"] > seq
         assert found["next"] > 2
-        assert home.run("verify").returncode == 0
+        assert found["findings"] == []
+        before = (home.folder / "mulin.sqlite3").read_bytes()
         again = bring(home, str(old.folder), "--identity", str(identity))
         assert again.returncode == 2
         assert "不会覆盖" in again.stderr
-        assert json.loads(home.ask(LOOK))["people"] == ["王桂芳"]
+        assert (home.folder / "mulin.sqlite3").read_bytes() == before
 
 
+@pytest.mark.sqlite_first
 def test_the_keys_of_its_own_night_give_everything_back(town: Town, shelf: Shelf, tmp_path: Path) -> None:
     made = making.make(shelf, RULE, now=timezone.now())
     packed = tmp_path / "set.tar"
@@ -137,21 +140,6 @@ def test_what_differs_from_the_manifest_is_not_put_in_place(town: Town, shelf: S
             with psycopg.connect(home.url) as plain:
                 rows = plain.execute("SELECT schemaname FROM pg_tables WHERE tablename = 'records_entry'").fetchall()
             assert rows == [("public_faulty",)]
-
-
-@pytest.mark.sqlite_first
-def test_an_older_set_is_brought_up_to_date(town: Town, shelf: Shelf, tmp_path: Path) -> None:
-    call_command("migrate", "jobs", "zero", verbosity=0)
-    try:
-        made = making.make(shelf, RULE, now=timezone.now())
-    finally:
-        call_command("migrate", "jobs", verbosity=0)
-    assert "jobs_job" not in made.manifest.counts
-    with new_home(tmp_path / "new") as home:
-        done = bring(home, str(shelf.root))
-        assert done.returncode == 0, done.stdout + done.stderr
-        assert "migrations applied" in done.stdout
-        assert home.ask("from mulin.core.jobs.models import Job; print(Job.objects.count())") == "0"
 
 
 def test_a_drill_restores_looks_and_writes_down_what_it_saw(

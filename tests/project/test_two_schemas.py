@@ -14,7 +14,8 @@ import psycopg
 import pytest
 
 from mulin.project.moving.target import with_schema
-from tests.project.homes import Home, empty_database
+from tests.cluster import empty_database
+from tests.project.homes import Home
 
 pytestmark = [pytest.mark.postgresql, pytest.mark.sqlite_first]  # with `make postgres`: it migrates twice
 

@@ -12,6 +12,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
+from typing import Any
 
 import icalendar
 import psycopg
@@ -40,76 +41,102 @@ def unpack(commit: str, folder: Path) -> Home:
     return Home(folder / "home")
 
 
-def rows(home: Home, *queries: str) -> set[tuple[object, ...]]:
+def rows(home: Home, *queries: str) -> set[tuple[Any, ...]]:
     with closing(psycopg.connect(home.url) if home.url else sqlite3.connect(home.folder / "mulin.sqlite3")) as plain:
         return {(query, *row) for query in queries for row in plain.execute(query)}
 
 
+def counts(home: Home) -> dict[str, int]:
+    """How many rows each table has."""
+    listing = "SELECT name FROM pragma_table_list WHERE type = 'table' AND schema = 'main'"
+    tables = rows(home, "SELECT tablename FROM pg_tables WHERE schemaname = 'public'" if home.url else listing)
+    found = rows(home, *(f"SELECT '{name}', COUNT(*) FROM {name}" for _query, name in tables))  # noqa: S608
+    return {name: number for _query, name, number in found}
+
+
 @contextmanager
-def upgraded(commit: str, folder: Path) -> Iterator[Home]:
-    """The installation after the steps of the guide, with every row that it had."""
+def recorded(commit: str, folder: Path) -> Iterator[Home]:
+    """The installation as that commit left it."""
     shutil.move(unpack(commit, folder).folder, folder / commit)
     with new_home(folder / commit) as home:
         if home.url:
             load = [binaries() / "psql", "-q1", "-v", "ON_ERROR_STOP=1", "-f", folder / "postgresql.sql", home.url]
             subprocess.run(load, check=True, stdout=subprocess.DEVNULL)
-        before = rows(home, *KEPT)
-        assert len(before) > 200
-        for command in ("backup", "migrate", "verify"):
-            home.succeeds(command)
-        assert before <= rows(home, *KEPT)
         yield home
 
 
-@pytest.fixture(scope="module")
-def first(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Home]:
-    with upgraded(FIRST, tmp_path_factory.mktemp("first")) as home:
-        yield home
+def upgrade(home: Home, step: str = "migrate") -> None:
+    """Take the steps of the guide; no row may be lost."""
+    before, sizes = rows(home, *KEPT), counts(home)
+    assert len(before) > 200
+    for command in ("backup", step, "verify"):
+        home.succeeds(*command.split())
+    assert before <= rows(home, *KEPT)
+    after = counts(home)
+    assert after["django_migrations"] > sizes["django_migrations"]
+    assert [table for table in sizes.keys() & after.keys() if after[table] < sizes[table]] == []
 
 
-@pytest.mark.sqlite_first
-@pytest.mark.parametrize("commit", sorted({path.name.split(".")[0] for path in ARCHIVES.iterdir()} - {FIRST, RELEASE}))
-def test_a_database_upgrades_and_verifies(commit: str, tmp_path: Path) -> None:
-    with upgraded(commit, tmp_path) as home:
-        assert rows(home, "SELECT id FROM voice_matter")
-
-
-def test_a_backup_restores_without_what_was_erased_since(tmp_path: Path) -> None:
-    original, answers = unpack(FIRST, tmp_path), "SELECT id FROM voice_surveyanswer"
-    with new_home(tmp_path / "restored") as home:
-        assert "!" not in home.succeeds("restore", str(tmp_path / f"backups-{connection.vendor}"))
-        assert rows(original, *KEPT) <= rows(home, *KEPT)
-        assert len(rows(original, answers) - rows(home, answers)) == 1
-
-
-@pytest.mark.sqlite_first
-def test_the_release_upgrades_and_its_backup_restores_with_keys_of_today(tmp_path: Path) -> None:
-    """The rows belong to models that have moved to other apps since the set was made."""
+def restores_with_keys_of_today(upgraded: Home, commit: str, folder: Path) -> None:
+    """The erased rows belong to models that have moved to other apps since the set was made."""
     tables = {
         "SELECT id FROM voice_surveyanswer": "surveys.SurveyAnswer",
         "SELECT id FROM voice_diaryentry": "diary.DiaryEntry",
     }
-    with upgraded(RELEASE, tmp_path) as today, new_home(tmp_path / "restored") as home:
-        queries = [*tables]
-        before = rows(today, *queries)
-        erase = f"for label in {[*tables.values()]}: apps.get_model(label).objects.earliest('pk').delete()"
-        today.ask(f"from django.apps import apps\n{erase}")
-        today.succeeds("backup")
-        keys = max((today.folder / "backups" / "keys").iterdir())
-        home.succeeds("restore", str(tmp_path / f"backups-{connection.vendor}"), "--keys", str(keys))
-        assert len(before - rows(home, *queries)) == len(tables)
-        assert rows(home, *queries) == rows(today, *queries)
-        assert rows(today, KEPT[0]) >= rows(home, KEPT[0]) != set()
+    original, backups = unpack(commit, folder), folder / f"backups-{connection.vendor}"
+    erase = f"for label in {[*tables.values()]}: apps.get_model(label).objects.earliest('pk').delete()"
+    upgraded.ask(f"from django.apps import apps\n{erase}")
+    upgraded.succeeds("backup")
+    shutil.copy(max((upgraded.folder / "backups" / "keys").iterdir()), backups / "keys")
+    with new_home(folder / "restored") as home:
+        told = home.succeeds("restore", str(backups))
+        assert ("migrations applied" in told, "!" in told) == (True, False)
+        assert len(rows(original, *tables) - rows(home, *tables)) == len(tables)
+        assert rows(home, *tables) == rows(upgraded, *tables)
+        assert rows(original, KEPT[0]) <= rows(home, KEPT[0])
+        assert rows(upgraded, *KEPT[1:]) <= rows(home, *KEPT[1:])
+
+
+@pytest.fixture(scope="module")
+def first(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Home]:
+    """The oldest installation, upgraded: every later migration runs over its rows."""
+    with recorded(FIRST, tmp_path_factory.mktemp("first")) as home:
+        upgrade(home)
+        yield home
+
+
+@pytest.mark.once
+def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today(first: Home, tmp_path: Path) -> None:
+    restores_with_keys_of_today(Home(shutil.copytree(first.folder, tmp_path / "copy")), FIRST, tmp_path)
+
+
+@pytest.mark.postgresql
+def test_a_backup_restores_without_what_was_erased_since(tmp_path: Path) -> None:
+    answers, as_recorded = "SELECT id FROM voice_surveyanswer", Home(tmp_path / FIRST)
+    with recorded(FIRST, tmp_path) as original, new_home(tmp_path / "restored") as home:
+        original.succeeds("backup")  # over the tables of that day
+        assert "!" not in home.succeeds("restore", str(tmp_path / "backups-postgresql"))
+        assert rows(as_recorded, *KEPT) <= rows(home, *KEPT)
+        assert len(rows(as_recorded, answers) - rows(home, answers)) == 1
 
 
 @pytest.mark.once
 def test_the_demo_of_the_release_upgrades_itself(tmp_path: Path) -> None:
-    home, steps = unpack(RELEASE, tmp_path), "SELECT app, name FROM django_migrations"
-    home.extra["MULIN_MODE"], before = "demo", rows(home, steps, *KEPT)
-    home.succeeds("demo", "--no-serve")
-    assert before < rows(home, steps, *KEPT)
+    with recorded(RELEASE, tmp_path) as home:
+        home.extra["MULIN_MODE"] = "demo"
+        upgrade(home, "demo --no-serve")
 
 
+@pytest.mark.soak
+@pytest.mark.parametrize("commit", sorted(path.name.split(".")[0] for path in ARCHIVES.iterdir()))
+def test_every_database_upgrades_and_every_backup_restores(commit: str, tmp_path: Path) -> None:
+    with recorded(commit, tmp_path) as home:
+        upgrade(home)
+        if (tmp_path / "backups-sqlite").exists():
+            restores_with_keys_of_today(home, commit, tmp_path)
+
+
+@pytest.mark.sqlite_first
 def test_a_program_reads_api_open311_calendar_and_news(first: Home) -> None:
     with server(first.env(), threads=1) as visit:
 

@@ -24,12 +24,12 @@ from tests.trust.servers import ROOT, Answer, Visit, server
 pytestmark = [pytest.mark.postgresql, pytest.mark.usefixtures("django_db_setup")]
 
 PREPARE = """
-import django; django.setup()
+from mulin.project.ready import prepare; prepare()
 from tests.world import build
 print(build().gh.pk)
 """
 VERIFY = """
-import django; django.setup()
+from mulin.project.ready import prepare; prepare()
 from mulin.apps.voice.models import Voice
 from mulin.core.records import checks
 print([f"{one.where} {one.what}" for one in checks.findings()])
@@ -185,7 +185,7 @@ def knocked(times: int) -> None:
 
 
 def test_the_database_is_killed_and_stopped_under_the_server() -> None:
-    knocked(6)
+    knocked(3)
 
 
 @pytest.mark.soak

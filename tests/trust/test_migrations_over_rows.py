@@ -1,11 +1,13 @@
-"""Every later migration of every app meets a database in use: undone and done again over rows, on both databases."""
+"""Migrations meet a database in use: undone and done again over rows. tests/promises runs them over old rows."""
 
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
+from django.db.migrations.loader import MigrationLoader
 
 from tests import migrated
 from tests.project.homes import new_home
@@ -24,8 +26,7 @@ def counts():
     with connection.cursor() as cursor:
         return {name: cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchone()[0] for name in sorted(tables(cursor))}
 before, executor = counts(), MigrationExecutor(connection)
-first = [node for node in executor.loader.graph.nodes if node[1].startswith("0001") and
-         apps.get_app_config(node[0]).name.startswith("mulin.")]
+first = [node for node in STAY if apps.get_app_config(node[0]).name.startswith("mulin.")]
 undone = {(step.app_label, step.name) for step, back in executor.migration_plan(first) if back}
 first = sorted(set(first) - undone)  # some first ones need later ones of other apps
 appendonly.remove()  # the locks of tables that go
@@ -38,14 +39,29 @@ print(json.dumps([len(steps), {name: [number, early[name], after[name]] for name
     name in early and name != "django_migrations"}, [str(one) for one in checks.findings()], appendonly.missing()]))
 """
 
+pytestmark = pytest.mark.django_db
 
-@pytest.mark.sqlite_first
-@pytest.mark.django_db
-def test_every_later_migration_runs_over_rows(tmp_path: Path) -> None:
-    with new_home(tmp_path) as home:
+
+def back_and_forth(stay: list[tuple[str, str]], folder: Path) -> int:
+    """Undo what comes after these migrations in their apps, and do it again; gives how many that were."""
+    with new_home(folder) as home:
         migrated.furnish(home.folder, home.url)
-        steps, tables, findings, missing = json.loads(home.ask(BACK_AND_FORTH).splitlines()[-1])
-    assert steps > 25
+        steps, tables, findings, missing = json.loads(home.ask(f"STAY = {stay}{BACK_AND_FORTH}").splitlines()[-1])
     assert not {name: numbers for name, numbers in tables.items() if len(set(numbers)) > 1}
     assert sum(numbers[0] > 0 for numbers in tables.values()) >= 20, "an empty database proves nothing"
     assert (findings, missing) == ([], [])
+    return int(steps)
+
+
+@pytest.mark.sqlite_first
+def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> None:
+    """Those that the demo's dump does not hold yet, and the last one of `access`. The others cannot change."""
+    dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", migrated.DUMP.read_text("utf-8")))
+    dumped.remove(max(step for step in dumped if step[0] == "access"))
+    assert back_and_forth([*dict(dumped).items()], tmp_path) > 0
+
+
+@pytest.mark.soak
+def test_every_later_migration_runs_over_rows(tmp_path: Path) -> None:
+    first = [step for step in MigrationLoader(None).disk_migrations if step[1].startswith("0001")]
+    assert back_and_forth(first, tmp_path) > 25

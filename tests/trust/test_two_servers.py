@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Iterator
 from datetime import timedelta
-from pathlib import Path
 
 import pytest
 from django.contrib.auth.hashers import make_password
@@ -22,54 +22,59 @@ PASSWORD = "院子里有三棵银杏树"
 WRONG, LOCKED = "登录名或密码不对", "试的次数太多了"
 
 
+@pytest.fixture(scope="module")
+def servers(tmp_path_factory: pytest.TempPathFactory, django_db_setup: object) -> Iterator[tuple[Visit, Visit]]:
+    env = environment(tmp_path_factory.mktemp("servers"))
+    with server(env) as one, server(env) as two:
+        yield one, two
+
+
 @pytest.mark.django_db(transaction=True)
-def test_the_eleventh_wrong_password_is_locked_wherever_it_is_typed(tmp_path: Path) -> None:
+def test_the_eleventh_wrong_password_is_locked_wherever_it_is_typed(servers: tuple[Visit, Visit]) -> None:
     """Twelve tries on each of two servers, all at once: ten are looked at, no more; then the right one is refused."""
     build()
     far = timezone.now() + timedelta(days=1)
     Login.objects.filter(username="unit-water").update(password=make_password(PASSWORD), first_until=far)
-    env, said = environment(tmp_path), []
-    with server(env) as one, server(env) as two:
+    (one, two), said = servers, []
 
-        def guess(number: int) -> None:
-            visit = Visit((one, two)[number % 2].port)
-            said.append(visit.send("/in/unit/", {"username": "unit-water", "password": f"falsch {number}"}).text)
+    def guess(number: int) -> None:
+        visit = Visit((one, two)[number % 2].port)
+        said.append(visit.send("/in/unit/", {"username": "unit-water", "password": f"falsch {number}"}).text)
 
-        threads = [threading.Thread(target=guess, args=(number,)) for number in range(24)]
-        for thread in threads:
-            thread.start()
-        for thread in threads:
-            thread.join()
-        assert len(said) == 24
-        assert sum(WRONG in text for text in said) == TRIES
-        assert sum(LOCKED in text for text in said) == 24 - TRIES
-        for visit in (one, two):
-            answer = visit.send("/in/unit/", {"username": "unit-water", "password": PASSWORD})
-            assert answer.status == 422
-            assert LOCKED in answer.text
-        other = two.send("/in/unit/", {"username": "unit-gh-property", "password": "falsch"})
-        assert WRONG in other.text
+    threads = [threading.Thread(target=guess, args=(number,)) for number in range(24)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+    assert len(said) == 24
+    assert sum(WRONG in text for text in said) == TRIES
+    assert sum(LOCKED in text for text in said) == 24 - TRIES
+    for visit in (one, two):
+        answer = visit.send("/in/unit/", {"username": "unit-water", "password": PASSWORD})
+        assert answer.status == 422
+        assert LOCKED in answer.text
+    other = two.send("/in/unit/", {"username": "unit-gh-property", "password": "falsch"})
+    assert WRONG in other.text
 
 
 @pytest.mark.django_db(transaction=True)
-def test_forty_say_the_same_at_the_same_moment(tmp_path: Path) -> None:
+def test_forty_say_the_same_at_the_same_moment(servers: tuple[Visit, Visit]) -> None:
     """Forty phones send the same words at once, half of them to each server: forty voices, each with its own number."""
     community = str(build().gh.pk)
-    env, said = environment(tmp_path), list[Answer]()
-    with server(env) as one, server(env) as two:
-        start = threading.Barrier(40)
+    (one, two), said = servers, list[Answer]()
+    start = threading.Barrier(40)
 
-        def speak(number: int) -> None:
-            visit = Visit((one, two)[number % 2].port, source=f"127.0.1.{number + 1}")
-            visit.ask("GET", "/say/")
-            start.wait()
-            said.append(visit.send("/say/", {"community": community, "words": "路灯坏了", "kind": "complaint"}))
+    def speak(number: int) -> None:
+        visit = Visit((one, two)[number % 2].port, source=f"127.0.1.{number + 1}")
+        visit.ask("GET", "/say/")
+        start.wait()
+        said.append(visit.send("/say/", {"community": community, "words": "路灯坏了", "kind": "complaint"}))
 
-        threads = [threading.Thread(target=speak, args=(number,)) for number in range(40)]
-        for thread in threads:
-            thread.start()
-        for thread in threads:
-            thread.join()
+    threads = [threading.Thread(target=speak, args=(number,)) for number in range(40)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
     assert [answer.status for answer in said] == [302] * 40
     numbers = {answer.location.split("/")[2] for answer in said}
     assert len(numbers) == 40

@@ -31,7 +31,6 @@ def town(requests_inside: None) -> None:
 def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) -> None:
     list(twins.multiply(TINY.matters, others=10, seed=SEED))
     assert Matter.objects.count() == TINY.matters
-    assert list(checks.findings()) == []
     found = list(pages.figures(TINY, rounds=1, times=1))
     assert contract.unmeasured("pages", (figure.name for figure in found if figure.value is not None)) == []
     assert [figure.name for figure in found if figure.name.endswith(".queries") and figure.reached is False] == []

@@ -221,12 +221,11 @@ def live(seed: int, years: int, people: int) -> int:
     return town.steps
 
 
-@pytest.mark.parametrize("seed", range(3))
-def test_nobody_is_lost_doubled_or_somebody_else(seed: int) -> None:
-    assert live(seed=seed, years=10, people=120) > 1000
+def test_nobody_is_lost_doubled_or_somebody_else() -> None:
+    assert live(seed=0, years=10, people=120) > 1000
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("seed", range(3, 100))
+@pytest.mark.parametrize("seed", range(1, 100))
 def test_many_towns(seed: int) -> None:
     live(seed=seed, years=10, people=150)

@@ -22,7 +22,9 @@ from tests.world import NOON, World, build
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]
 ROWS = 2400
-KINDS = ("good", "no words", "no time", "long ago", "next century", "no day", "too long", "rare signs", "twice")
+# How often each kind of row comes. Most are broken: a row that comes in costs many times as much.
+KINDS = {"good": 2, "rare signs": 1, "twice": 1, "too long": 1}
+KINDS |= dict.fromkeys(("no words", "no time", "long ago", "next century", "no day"), 10)
 
 
 @pytest.fixture
@@ -36,7 +38,7 @@ def broken(seed: int) -> tuple[list[list[str]], dict[int, str]]:
     rows, how = [], {}
     for index in range(ROWS):
         row = [str(index), f"U{index % 90}", f"第{index}件", "2025/3/1 9:10:11", f"说的话 {index}"]
-        kind = chance.choice(KINDS) if chance.random() < 0.5 else "good"
+        [kind] = chance.choices([*KINDS], [*KINDS.values()])
         if kind == "no words":
             row[2] = row[4] = "  \u3000"
         elif kind == "no time":
@@ -91,7 +93,7 @@ def test_a_list_of_residents_broken_in_every_way(world: World) -> None:
     lines, bad = ["姓名,社区,门牌,手机,出生年份"], set()
     for index in range(ROWS):
         row = [f"赵{chr(0x4E00 + index)}", "桂花新村社区", "3-201", "", "1950"]
-        if chance.random() < 0.4:
+        if chance.random() < 0.9:
             at, value = chance.choice(
                 [
                     (0, ""),

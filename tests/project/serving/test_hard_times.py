@@ -16,8 +16,8 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from tests import migrated
-from tests.cluster import cluster
-from tests.project.homes import Home, empty_database
+from tests.cluster import cluster, empty_database
+from tests.project.homes import Home
 from tests.served import PATIENCE, PRODUCTION, Server, children, free_port, started
 from tests.trust import test_database_restart as postgres
 from tests.trust.servers import Visit

@@ -106,6 +106,7 @@ def kill(times: int, home: Path) -> None:
     assert '"route": "voice:say"' in said
 
 
+@pytest.mark.sqlite_first
 @pytest.mark.django_db(transaction=True)
 def test_ten_kills_while_posts_arrive(tmp_path: Path) -> None:
     kill(10, tmp_path)

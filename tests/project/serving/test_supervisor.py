@@ -15,6 +15,8 @@ import pytest
 from mulin.project.serving import supervisor
 from mulin.project.serving.supervisor import Child
 
+pytestmark = pytest.mark.once
+
 
 def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() -> None:
     child = Child([sys.executable, "-c", "raise SystemExit(3)"])

@@ -1,4 +1,4 @@
-"""A year of 200 people and 15 units, lived through the real actions and the nightly clock."""
+"""Half a year of 200 people and 15 units, lived through the real actions and the nightly clock; in soak, years."""
 
 from __future__ import annotations
 
@@ -29,10 +29,10 @@ RARE = (
 pytestmark = pytest.mark.django_db
 
 
-def plan(street: Street) -> None:
+def plan(street: Street, days: int) -> None:
     helping.enrol(street)
     for index, procedure in enumerate(PROCEDURES):
-        street.begin(deciding.meeting(street, procedure), index * 320 // len(PROCEDURES), forgets=0)
+        street.begin(deciding.meeting(street, procedure), index * (days - 45) // len(PROCEDURES), forgets=0)
     services, kinds = cycle(Service.values), cycle(["story", "notice", "letter"])
     partings = cycle(["enough", "dies", "mistake", "moves"])
     for first, every, story in (
@@ -47,7 +47,7 @@ def plan(street: Street) -> None:
         (90, 60, lambda: helping.redemption(street)),
         (100, 180, lambda: deciding.issue(street, street.world.gh)),
     ):
-        for day in range(first, 365, every):
+        for day in range(first, days, every):
             street.begin(story(), day)
 
 
@@ -55,14 +55,14 @@ def tasks(street: Street) -> list[str]:
     return [task.key for viewer in street.staff for task in owed.waiting(viewer, now=street.now)]
 
 
-def live(seed: int) -> tuple[Street, set[tuple[int, date]]]:
+def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
     street, absent = Street(seed), set()
-    plan(street)
-    for day in range(1, 366):
+    plan(street, days)
+    for day in range(1, days + 1):
         street.live_a_day()
         gone = rows("people.Person", left_on__isnull=False).values_list("pk", flat=True)
         absent |= {(person, street.day(shift)) for person in gone for shift in (-1, 0)}
-        if day in {90, 180, 270, 365}:
+        if day % 90 == 0:
             faults = [*reader.without_owner(tasks(street), street.now), *reader.untold(absent), *reader.on_both_sides()]
             assert faults == [], street.day()
             assert list(checks.findings()) == [], street.day()
@@ -71,7 +71,7 @@ def live(seed: int) -> tuple[Street, set[tuple[int, date]]]:
 
 @pytest.mark.once
 def test_nobody_is_left_alone_between_two_steps() -> None:
-    street, absent = live(20)
+    street, absent = live(20, days=180)
 
     held = rows("meetings.Meeting", state="confirmed").values_list("procedure", flat=True)
     assert {code.partition("@")[0] for code in held} == {one.code for one in PROCEDURES}, street.stuck
@@ -90,5 +90,5 @@ def test_nobody_is_left_alone_between_two_steps() -> None:
 
 @pytest.mark.soak
 @pytest.mark.parametrize("seed", range(10))
-def test_other_years(seed: int) -> None:
-    live(seed)
+def test_whole_years(seed: int) -> None:
+    live(seed, days=360)
