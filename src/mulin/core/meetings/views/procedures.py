@@ -54,7 +54,7 @@ def procedures(request: Request) -> HttpResponse:
 
 def _versions(code: str, place: Place | None) -> list[Any]:
     versions = history(code, place.path if place else "")
-    if not versions or getattr(versions[0], "steps", ()):
+    if not versions or getattr(versions[0], "steps", None):
         raise Http404
     return versions
 
