@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from html.parser import HTMLParser
-from types import SimpleNamespace
 
 import pytest
 from django.core.exceptions import RequestDataTooBig
@@ -13,16 +12,11 @@ from django.http import HttpRequest, HttpResponse
 from django.test import Client
 from django.urls import get_resolver, resolve
 
-from mulin.core.groups.models import Group
-from mulin.core.people.models import Person
 from tests.pages import samples
-from tests.pages.samples_voice import NUMBERS
-from tests.project.test_who_sees_what import ALL, address
-from tests.trust.walking import Ground, browser, checksums, is_html
+from tests.trust.walking import WRITTEN_BY_READING, Ground, is_html
 
 pytestmark = pytest.mark.django_db
 
-WRITTEN_BY_READING = {"access_look"}  # that somebody looked is written down: the one thing a GET may leave
 FETCHED = {"script", "img", "link", "iframe", "object", "embed", "audio", "video", "source"}
 POLICY = {
     "default-src": "'none'",
@@ -82,6 +76,8 @@ def test_the_walk_reaches_every_sampled_page_and_more(ground: Ground) -> None:
     assert {page.path for page in ground.pages} >= {page.path for page in ground.pages if page.sampled}
     assert sum(page.sampled for page in ground.pages) == len(samples.PAGES)
     assert len(ground.pages) > len(samples.PAGES)
+    met = zip(samples.PAGES, ground.pages, strict=False)
+    assert not [str(sample) for sample, page in met if page.answer.status_code != sample.status]
     assert len(ground.visitors()) >= 6
     assert not [f"{page.path}: {page.answer.status_code}" for page in ground.pages if page.answer.status_code >= 500]
 
@@ -140,35 +136,6 @@ def test_error_pages_too(ground: Ground, monkeypatch: pytest.MonkeyPatch) -> Non
         assert "secret detail" not in page, name
 
 
-def everywhere(ground: Ground) -> Iterator[str]:
-    """Every page of the walk, and each further address once."""
-    reached = set()
-    for page in ground.pages:
-        reached.add(resolve(page.path.partition("?")[0]).route)
-        yield page.path
-    someone = SimpleNamespace(wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property"))
-    for route, pattern in ALL:
-        if route not in reached:
-            yield address(route, pattern, someone, NUMBERS["running"])  # type: ignore[arg-type]
-
-
-@pytest.mark.once
 def test_reading_changes_nothing(ground: Ground) -> None:
-    """No table has another checksum after a GET, whoever asked; what was looked at is written down, nothing else."""
-
-    def state() -> dict[str, str]:
-        return {table: value for table, value in checksums().items() if table not in WRITTEN_BY_READING}
-
-    (nobody, *others), asked, before = ground.visitors(), 0, state()
-    assert len(before) > 30
-    paths = list(dict.fromkeys(everywhere(ground)))
-    seen_by = {page.path: page.cookies for page in ground.pages}
-    for number, path in enumerate(paths):
-        for cookies in (seen_by.get(path) or others[number % len(others)], nobody):
-            browser(cookies).get(path)
-            asked += 1
-        if number % 32 == 31 or path == paths[-1]:
-            after = state()
-            changed = [table for table in before if before[table] != after[table]]
-            assert not changed, f"one of {paths[number // 32 * 32 : number + 1]}"
-    assert asked > 400
+    """For the visitor of each page; `test_every_private_word.py` asks as everybody else and compares every table."""
+    assert not {page.path: page.wrote for page in ground.pages if page.wrote - WRITTEN_BY_READING}

@@ -2,19 +2,24 @@
 
 Every private column in the world of the samples gets a number of its own in each row. Then every address there is, with
 rows that are there, is asked by every kind of visitor; wherever a number turns up, the gate is asked about its row.
-Paper is read before it is set, so that PDFs count too.
+Paper is read before it is set, so that PDFs count too. All this reading must leave every table as it was.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
+from functools import lru_cache
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from django.apps import apps
+from django.core.cache import cache
 from django.db.models import CharField, Model, Q, TextField
+from django.http import HttpResponseNotFound
 from django.test import Client
+from django.urls import resolve
 from django.utils import timezone
 
 from mulin.apps.care.models import Emergency, Pair, Visit
@@ -26,19 +31,20 @@ from mulin.apps.voice.models import Matter, Petition, Voice
 from mulin.apps.voice.queries.petitions import sealed_in
 from mulin.core import gate
 from mulin.core.access import actions as access
-from mulin.core.access.viewers import SLIPS
+from mulin.core.access.backend import LoginBackend
+from mulin.core.access.viewers import SLIPS, viewer_of
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.pages import opens
+from mulin.core.groups.models import Group
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import community_path
+from mulin.core.records import fragment_cache
 from mulin.core.records.writing import lines_of
-from mulin.engines import typeset
 from tests.browsers import signed_in
 from tests.pages.samples_voice import NUMBERS
-from tests.trust.test_every_page import everywhere
-from tests.trust.walking import Ground, shape
+from tests.project.test_who_sees_what import ALL, address
+from tests.trust.walking import WRITTEN_BY_READING, Ground, checksums, shape
 
 pytestmark = [pytest.mark.django_db, pytest.mark.once]
 
@@ -273,34 +279,48 @@ def _with_slip(number: str) -> Client:
 
 
 def visitors() -> dict[str, Client]:
-    """One of each kind, two residents and two units among them."""
+    """One of each kind, two residents and two units among them; who may see most stands first."""
     street, gh, yx = (Place.objects.get(path=path) for path in ("BG/", "BG/GH/", "BG/YX/"))
     return {
-        "passer-by": Client(),
-        "slip": _with_slip(NUMBERS["waiting"]),
-        "resident": _by_card("王桂芳"),
-        "neighbour": _by_card("李志强"),
-        "worker": signed_in("gh-worker", "worker", gh),
-        "colleague": signed_in("gh-colleague", "worker", gh),
-        "worker elsewhere": signed_in("yx-worker", "worker", yx),
-        "callback": signed_in("callback", "callback", street),
         "office": signed_in("office-1", "office", street),
+        "colleague": signed_in("gh-colleague", "worker", gh),
+        "worker": signed_in("gh-worker", "worker", gh),
+        "callback": signed_in("callback", "callback", street),
         "steward": signed_in("page.steward", "steward", street),
+        "worker elsewhere": signed_in("yx-worker", "worker", yx),
         "unit": signed_in("unit-gh-property", None, gh),
         "other unit": signed_in("unit-water", None, street),
+        "resident": _by_card("王桂芳"),
+        "neighbour": _by_card("李志强"),
+        "slip": _with_slip(NUMBERS["waiting"]),
+        "passer-by": Client(),
     }
 
 
-def _unset(_name: str, data: object, **_more: object) -> SimpleNamespace:
-    """The paper, as what would stand on it."""
-    return SimpleNamespace(pdf=repr(data).encode(), pages=1, missing=())
+def everywhere(ground: Ground) -> Iterator[str]:
+    """Every page of the walk, and each further address once."""
+    reached = set()
+    for page in ground.pages:
+        reached.add(resolve(page.path.partition("?")[0]).route)
+        yield page.path
+    someone = SimpleNamespace(wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property"))
+    for route, pattern in ALL:
+        if route not in reached:
+            yield address(route, pattern, someone, NUMBERS["running"])  # type: ignore[arg-type]
 
 
-def _read(client: Client, path: str, sent: dict[str, object] | None = None) -> tuple[set[bytes], Viewer]:
-    """The numbers that stand on a page, and whom it was shown to."""
+def admitted(path: str, viewers: dict[str, Viewer], *, method: str) -> list[str]:
+    """Those who get as far as the view; that the others learn nothing is `tests/project/test_who_sees_what.py`."""
+    rule = vars(resolve(path.partition("?")[0]).func)["admission"]
+    return [who for who, viewer in viewers.items() if method in rule.methods and rule.admits(viewer)]
+
+
+def _read(client: Client, path: str, sent: dict[str, object] | None) -> set[bytes]:
+    """The numbers that stand on a page."""
     answer = client.post(path, sent) if sent else client.get(path)
-    body = b"".join(answer) if answer.streaming else answer.content  # type: ignore[arg-type]
-    return set(SIGN.findall(body)), answer.wsgi_request.viewer
+    assert answer.status_code < 500, path
+    assert answer.status_code != 403, f"{path}: it would tell that there is something"
+    return set(SIGN.findall(b"".join(answer) if answer.streaming else answer.content))  # type: ignore[arg-type]
 
 
 def typing() -> dict[str, dict[str, object]]:
@@ -311,29 +331,43 @@ def typing() -> dict[str, dict[str, object]]:
     return {"/say/alike/": sent, "/desk/alike/": {**sent, "community": home.path}}
 
 
-def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(
-    ground: Ground, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Pages that do not let her in are left out: that they say nothing is `tests/project/test_who_sees_what.py`."""
-    monkeypatch.setattr(typeset, "sheet", _unset)
+@pytest.fixture
+def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    """Logins and their roles are read once, as reading changes no table, and 404 is bare.
+
+    Parts of pages are cached as in production, so what was built for one visitor may reach the next.
+    """
+    monkeypatch.setattr(LoginBackend, "get_user", staticmethod(lru_cache(LoginBackend().get_user)))
+    monkeypatch.setattr("mulin.core.access.viewers.viewer_of", lru_cache(viewer_of))
+    monkeypatch.setattr("mulin.project.urls.handler404", lambda _request, exception: HttpResponseNotFound())
+    monkeypatch.setattr(fragment_cache, "SECONDS", 60)
+    yield
+    cache.clear()
+
+
+@pytest.mark.usefixtures("_unset_paper", "_less_repeated")
+def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Ground) -> None:
     paths = [path for path in dict.fromkeys(everywhere(ground)) if shape(path)]
     asking, typed = visitors(), typing()
     planted = plant()
+    cache.clear()
+    before = checksums()
+    viewers = {who: client.get("/").wsgi_request.viewer for who, client in asking.items()}
+    shown: dict[tuple[bytes, str], str] = {}
+    for path in (*paths, *typed):
+        for who in admitted(path, viewers, method="POST" if path in typed else "GET"):
+            for sign in _read(asking[who], path, typed.get(path)) & planted.keys():
+                shown.setdefault((sign, who), path)
+    assert {table for table, value in checksums().items() if value != before[table]} <= WRITTEN_BY_READING
+
     seen: dict[str, set[str]] = {}
     leaks: dict[str, str] = {}
-    for who, client in asking.items():
-        _signs, viewer = _read(client, "/")
-        known: dict[bytes, bool] = {}
-        for path in (*paths, *typed):
-            signs, _same = _read(client, path, typed.get(path)) if opens(path, viewer) else (set(), viewer)
-            for sign in signs & set(planted):
-                row, column = planted[sign]
-                what = f"{row._meta.label}.{column}"
-                seen.setdefault(what, set()).add(who)
-                if sign not in known:
-                    known[sign] = may_read(row, viewer) or (column == "where" and told_where(row, viewer))
-                if not known[sign]:
-                    leaks.setdefault(f"{what} to {who}", path)
+    for (sign, who), path in shown.items():
+        row, column = planted[sign]
+        what = f"{row._meta.label}.{column}"
+        seen.setdefault(what, set()).add(who)
+        if not (may_read(row, viewers[who]) or (column == "where" and told_where(row, viewers[who]))):
+            leaks.setdefault(f"{what} to {who}", path)
     assert not leaks, "\n".join(f"{what}: {path}" for what, path in leaks.items())
     assert len(paths) > 400
     assert len(seen) > 15, "a scan that sees nothing proves nothing"

@@ -7,17 +7,19 @@ from __future__ import annotations
 
 import hashlib
 import io
+import os
+import re
 import shutil
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
 from functools import cache, cached_property
-from html.parser import HTMLParser
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote_plus, urljoin, urlsplit
 
+import lxml.html
 from django.conf import settings
 from django.contrib.auth import get_user
 from django.contrib.sessions.backends.db import SessionStore
@@ -36,6 +38,8 @@ from tests.world import photo
 Cookies = dict[str, str]
 SHAPES = ("what", "kind", "name", "role", "value")  # arguments that make another page of the same view
 TYPED = frozenset(["text", "search", "tel", "email", "url", "textarea"])
+WRITTEN_BY_READING = {"access_look"}  # that somebody looked is written down: the one thing a GET may leave
+WRITING = re.compile(r'(?:INSERT (?:OR \w+ )?INTO|UPDATE|DELETE FROM) "?(\w+)')
 
 
 @dataclass
@@ -65,81 +69,50 @@ class Form:
 
 @dataclass
 class Page:
-    """What one visitor got for one address."""
+    """What one visitor got for one address, and the tables that were written meanwhile."""
 
     path: str
     cookies: Cookies
     answer: HttpResponse
-    sampled: bool
-
-    @property
-    def text(self) -> str:
-        return self.answer.content.decode(errors="replace")
+    sampled: bool = False
+    wrote: set[str] = field(default_factory=set)
 
     @cached_property
-    def read(self) -> Reader:
-        """Its links and forms."""
-        return Reader(self)
+    def tree(self) -> lxml.html.HtmlElement:
+        """Its elements; none where it is a file or a redirect."""
+        text = self.answer.content.decode() if is_html(self.answer) and not self.answer.streaming else ""
+        return lxml.html.document_fromstring(text or "<html>")
+
+    def links(self) -> list[str]:
+        """Where it leads on this site."""
+        targets = (link.get("href", "") for link in self.tree.iter("a"))
+        return [urljoin(self.path, target) for target in targets if target.startswith(("/", "?"))]
+
+    def forms(self) -> Iterator[Form]:
+        """Its forms."""
+        for form in self.tree.iter("form"):
+            target, method = urljoin(self.path, form.get("action", "")), form.get("method", "get")
+            action = target if method == "post" else urlsplit(target).path
+            yield Form(self.path, action, method, "multipart" in form.get("enctype", ""), self.cookies, _fields(form))
 
 
-class Reader(HTMLParser):
-    """Links and forms of a page."""
-
-    def __init__(self, page: Page) -> None:
-        super().__init__(convert_charrefs=True)
-        self.page, self.links, self.forms = page, [], []
-        self._form: Form | None = None
-        self._area: Field | None = None
-        self._select: Field | None = None
-        self.feed(page.text)
-
-    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = {name: value or "" for name, value in attrs}
-        if tag == "a" and given.get("href", "").startswith(("/", "?")):
-            self.links.append(urljoin(self.page.path, given["href"]))
-        elif tag == "form":
-            target = urljoin(self.page.path, given.get("action", ""))
-            self._form = Form(
-                self.page.path,
-                target if given.get("method", "get") == "post" else urlsplit(target).path,
-                given.get("method", "get"),
-                "multipart" in given.get("enctype", ""),
-                self.page.cookies,
-            )
-            self.forms.append(self._form)
-        elif self._form is not None and tag in {"input", "textarea", "select", "button", "option"}:
-            self._input(tag, given)
-
-    def _input(self, tag: str, given: dict[str, str]) -> None:
-        if tag == "option":
-            if self._select is not None:
-                self._select.options.append(given.get("value", ""))
-                if "selected" in given:
-                    self._select.value = given.get("value", "")
-            return
-        name = given.get("name", "")
-        if not name or self._form is None:
-            return
-        kind = given.get("type", "text") if tag == "input" else tag
-        known = self._form.fields.setdefault(name, Field(name, kind))
+def _fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
+    found: dict[str, Field] = {}
+    for one in form.iter("input", "textarea", "select", "button"):
+        if not (name := one.get("name")):
+            continue
+        kind = one.get("type", "text") if one.tag == "input" else one.tag
+        known = found.setdefault(name, Field(name, kind))
         if kind in {"radio", "checkbox", "button"}:
-            known.options.append(given.get("value", "on"))
-        elif kind != "textarea":
-            known.value = given.get("value", "")
-        self._area = known if tag == "textarea" else None
-        self._select = known if tag == "select" else None
-
-    def handle_data(self, data: str) -> None:
-        if self._area is not None:
-            self._area.value += data.removeprefix("\n")  # browsers drop the first line break of a textarea
-
-    def handle_endtag(self, tag: str) -> None:
-        if tag == "textarea":
-            self._area = None
-        elif tag == "select":
-            self._select = None
-        elif tag == "form":
-            self._form = None
+            known.options.append(one.get("value", "on"))
+        elif kind == "textarea":
+            known.value += one.value.removeprefix("\n")  # browsers drop the first line break of a textarea
+        elif kind == "select":
+            known.options += [option.get("value", "") for option in one.iter("option")]
+            known.value = "".join(one.xpath(".//option[@selected]/@value")[-1:])
+        else:
+            known.value = one.get("value", "")
+    return found
 
 
 @cache
@@ -170,8 +143,12 @@ class Ground:
         self.pages: list[Page] = []
         seen: set[tuple[str, ...]] = set()
         queue: list[tuple[str, Cookies]] = []
+        sessions: dict[object, Cookies] = {}  # each visitor signs in once, and again when a sample ended her session
         for sample in samples.PAGES:
-            path, cookies = sample.url(), sample.cookies()
+            path, steps = sample.url(), (sample.sign_in, sample.prepare)
+            if sample.prepare or not _is_signed_in(sessions.get(steps, {}).get(settings.SESSION_COOKIE_NAME)):
+                sessions[steps] = sample.cookies()
+            cookies = sessions[steps]
             seen.add(shape(path) or ())
             queue += [(link, cookies) for link in self._look(path, cookies, sampled=True)]
         while queue:
@@ -182,23 +159,21 @@ class Ground:
             seen.add(which)
             queue += [(link, cookies) for link in self._look(path, cookies, sampled=False)]
         for key in {page.cookies.get(settings.SESSION_COOKIE_NAME) for page in self.pages}:
-            asked = HttpRequest()
-            asked.session = SessionStore(key)
-            get_user(asked)  # throws a session away that ended while the samples were made, as the next page would
+            _is_signed_in(key)  # throws away a session that ended while the samples were made, as the next page would
         self.forms = self._forms()
 
     def _look(self, path: str, cookies: Cookies, *, sampled: bool) -> list[str]:
-        answer = browser(cookies, raise_request_exception=False).get(path)
-        page = Page(path, cookies, answer, sampled)
+        with statements() as sent:
+            answer = browser(cookies, raise_request_exception=False).get(path)
+        page = Page(path, cookies, answer, sampled, {found[1] for sql in sent if (found := WRITING.match(sql))})
         self.pages.append(page)
-        return [] if answer.streaming or not is_html(answer) else page.read.links
+        return page.links()
 
     def _forms(self) -> list[Form]:
         found: dict[tuple[object, ...], Form] = {}
         for page in self.pages:
-            if is_html(page.answer):
-                for form in page.read.forms:
-                    found.setdefault((form.method, shape(form.action), *sorted(form.fields)), form)
+            for form in page.forms():
+                found.setdefault((form.method, shape(form.action), *sorted(form.fields)), form)
         return list(found.values())
 
     def posts(self) -> list[Form]:
@@ -225,8 +200,27 @@ class Ground:
             transaction.set_rollback(True)
 
 
+def _is_signed_in(session_key: str | None) -> bool:
+    asked = HttpRequest()
+    asked.session = SessionStore(session_key)
+    return get_user(asked).is_authenticated
+
+
 def _names(folder: Path) -> set[str]:
-    return {str(path.relative_to(folder)) for path in folder.rglob("*")}
+    return {name for _below, _folders, names in os.walk(folder) for name in names}
+
+
+@contextmanager
+def statements() -> Iterator[list[str]]:
+    """The SQL that is sent in here, without its values: Django's own record of it costs a second query for each."""
+    sent: list[str] = []
+
+    def note(execute: Callable[..., object], sql: str, *more: object) -> object:
+        sent.append(sql)
+        return execute(sql, *more)
+
+    with connection.execute_wrapper(note):
+        yield sent
 
 
 def _who(cookies: Cookies) -> str:

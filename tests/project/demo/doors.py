@@ -3,30 +3,36 @@
 from __future__ import annotations
 
 from collections import Counter, deque
+from functools import cache
 from urllib.parse import urlsplit
 
-from django.db import connection
 from django.test import Client
-from django.test.utils import CaptureQueriesContext
 from django.urls import resolve, reverse
 
+from mulin.core.gate import PASSER_BY
 from mulin.core.pages import opens
 from mulin.project.bench.pages import measuring
 from mulin.project.start import Role
-from tests.trust.walking import Page, Reader
+from tests.trust.walking import Page, statements
 
 QUESTIONS = 12
 PASSED_BY = {"demo-step", "set-language", "set-size"}  # they make another visitor of her
+
+
+@cache
+def _view(path: str) -> tuple[str, bool]:
+    """Its name, and whether everybody is let in. Most links stand on every page."""
+    return resolve(urlsplit(path).path).view_name, opens(path, PASSER_BY)
 
 
 def _asks(client: Client, path: str) -> int:
     return len(measuring.questions(lambda: client.get(path).content))
 
 
-def walk(role: Role, *, each: int) -> None:
+def walk(role: Role, *, each: int = 1, strolls: bool = True) -> None:
     """Every link leads to a page that opens, every form to one that lets her in, and no page asks too much.
 
-    Of each view so many pages are opened.
+    Of each view so many pages are opened. Only who strolls follows links from one public page to another.
     """
     client = Client()
     start = client.post(reverse("demo-step", args=[role.key]))["Location"]
@@ -35,10 +41,12 @@ def walk(role: Role, *, each: int) -> None:
     queue = deque([(start, ""), ("/", "")])
     while queue:
         path, on = queue.popleft()
-        view = resolve(urlsplit(path).path).view_name
+        view, public = _view(path)
         if path in seen or view in PASSED_BY or opened[view] == each:
             continue
-        with CaptureQueriesContext(connection) as questions:
+        if public and on and not strolls and _view(on)[1]:
+            continue
+        with statements() as questions:
             answer = client.get(path)
         seen.add(path)
         opened[view] += 1
@@ -48,14 +56,14 @@ def walk(role: Role, *, each: int) -> None:
             continue
         if len(questions) > QUESTIONS and (again := _asks(client, path)) > QUESTIONS:
             costly.append(f"{again} {path}")
-        read = Reader(Page(path, {}, answer, sampled=False))
-        queue += [(link.partition("#")[0], path) for link in read.links]
+        page = Page(path, {}, answer)
+        queue += [(link.partition("#")[0], path) for link in page.links()]
         viewer = answer.wsgi_request.viewer
         shut += [
             f"form to {form.action} on {path}"
-            for form in read.forms
+            for form in page.forms()
             if form.method == "post" and not opens(form.action, viewer)
         ]
     assert not shut, "\n".join(shut)
     assert not costly, "\n".join(costly)
-    assert len(opened) > 10
+    assert len(opened) > (10 if strolls else 1)

@@ -39,4 +39,4 @@ def test_every_door_opens_on(
     with django_db_blocker.unblock(), lives_in(Home(tmp_path / "mulin.sqlite3", tmp_path / "files")):
         build.build(build.Options(today, residents=220, communities=("GH", "HB")))
         for role in roles:
-            walk(role, each=1)
+            walk(role, strolls=role.key in {"card", "worker"})

@@ -13,8 +13,17 @@ from mulin.project.demo import build
 from mulin.project.start import ROLES, Role
 from tests.project.demo.doors import walk
 
+STROLLING = {"slip", "card", "office"}  # a stranger, a resident, and who has most verbs; in test_days.py a worker
+
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.key)
 def test_no_door_is_shown_that_stays_shut(demo: build.Built, settings: Any, role: Role) -> None:
     settings.MULIN_MODE = "demo"
-    walk(role, each=2 if role.key in {"card", "worker"} else 1)  # the others see mostly the same pages
+    walk(role, strolls=role.key in STROLLING)
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("role", ROLES, ids=lambda role: role.key)
+def test_nor_on_the_second_page_of_any_view(demo: build.Built, settings: Any, role: Role) -> None:
+    settings.MULIN_MODE = "demo"
+    walk(role, each=2)

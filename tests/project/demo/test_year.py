@@ -155,6 +155,7 @@ def test_it_can_be_built_into_the_database_of_the_run(head_of_another: Head) -> 
     assert Matter.objects.filter(outcome=Outcome.SOLVED).count() >= 3
 
 
+@pytest.mark.once
 @pytest.mark.django_db
 def test_a_build_that_does_not_verify_fails_loudly(monkeypatch: pytest.MonkeyPatch) -> None:
     found = checks.Finding("#1", "不对")
