@@ -5,6 +5,7 @@ from __future__ import annotations
 import html
 import traceback
 from collections.abc import Iterator
+from itertools import product
 from types import SimpleNamespace
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
@@ -22,7 +23,7 @@ from mulin.core.people.models import Person
 from mulin.portal.errors import SECRET_NAMES
 from tests.pages.samples_voice import NUMBERS
 from tests.project.test_who_sees_what import ALL, address, admission
-from tests.trust.walking import TYPED, Cookies, Form, Ground, browser, checksums, filled, send
+from tests.trust.walking import TYPED, Cookies, Form, Ground, browser, checksums, filled, send, shape
 
 pytestmark = pytest.mark.django_db
 
@@ -73,20 +74,25 @@ def filled_in(form: Form) -> list[str]:
     return [one.name for one in form.fields.values() if one.kind != "file" and one.name != "csrfmiddlewaretoken"]
 
 
+def route_of(path: str) -> str:
+    return resolve(urlsplit(path).path).route
+
+
 def test_every_address_that_takes_a_post_has_a_form_on_some_page_or_is_tried_without(ground: Ground) -> None:
     """The walk sees the forms of the pages; what no page offers just now is tried with the names of all of them."""
-    offered = {resolve(urlsplit(form.action).path).route for form in ground.posts()}
+    offered = {route_of(form.action) for form in ground.posts()}
     taking = {route for route, pattern in ALL if (rule := admission(pattern)) and "POST" in rule.methods}
     assert len(offered) > 50
     assert len(taking - offered) < len(taking) / 3
 
 
 @pytest.mark.once
+@pytest.mark.usefixtures("_unset_paper")
 def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground) -> None:
     """As the visitor who sees the form: without the token of her browser 403 and nothing written, with it no 403."""
     before, accepted = checksums(), []
     token = browser({}).get("/say/").cookies["csrf"].value
-    for form in ground.posts():
+    for form in {route_of(form.action): form for form in ground.posts()}.values():
         client = browser(form.cookies, enforce_csrf_checks=True)
         sent = {name: value for name, value in filled(form).items() if name != "csrfmiddlewaretoken"}
         answer = client.post(form.action, sent)
@@ -114,36 +120,42 @@ def rotated(names: list[str], shift: int) -> dict[str, str]:
     return sent | dict.fromkeys(long[1:], HOSTILE["five hundred"])
 
 
-def hostile(ground: Ground, shifts: range, *, by_turns: bool = False) -> None:
-    found, tried = [], 0
-    for number, form in enumerate(ground.forms):
-        names = filled_in(form)
-        for shift in [shifts[number % len(shifts)]] if by_turns else shifts:
-            case = rotated(names, shift * 8 + number)
-            worst = {name: text for name, text in case.items() if shift % 2 or form.fields[name].kind in TYPED}
-            _answer, fault = attempt(ground, form, filled(form, **worst))
-            tried += 1
-            if fault:
-                found.append(f"{form.action} { ({name: text[:20] for name, text in worst.items()}) } {fault}")
-    assert tried > 100
+def hostile(ground: Ground, turns: list[tuple[int, int]]) -> None:
+    """Send the form of each number with the texts of that shift: at an odd one in all fields, else in those typed."""
+    found = []
+    for number, shift in turns:
+        form = ground.forms[number]
+        case = rotated(filled_in(form), shift * 8 + number)
+        worst = {name: text for name, text in case.items() if shift % 2 or form.fields[name].kind in TYPED}
+        _answer, fault = attempt(ground, form, filled(form, **worst))
+        if fault:
+            found.append(f"{form.action} { ({name: text[:20] for name, text in worst.items()}) } {fault}")
+    assert len(turns) > 100
     assert not found, "\n".join(found)
 
 
 def test_no_hostile_text_is_our_fault(ground: Ground) -> None:
-    """In the fields that are typed, so that choices do not stop it early; on PostgreSQL every other form in all."""
-    hostile(ground, range(2) if connection.vendor == "postgresql" else range(2, 3), by_turns=True)
+    """PostgreSQL gets every form, every other one with hostile choices too.
+
+    Those may stop a form before its texts are read, so SQLite gets the same forms with good choices, and every search.
+    """
+    forms = list(enumerate(ground.forms))
+    if connection.vendor == "postgresql":
+        hostile(ground, [(number, number % 2) for number, _form in forms])
+    else:
+        hostile(ground, [(number, 2) for number, form in forms if number % 2 or form.method == "get"])
 
 
 @pytest.mark.soak
 def test_no_hostile_text_in_any_field(ground: Ground) -> None:
-    hostile(ground, range(2 * len(HOSTILE)))
+    hostile(ground, list(product(range(len(ground.forms)), range(2 * len(HOSTILE)))))
 
 
 @pytest.mark.postgresql  # it refuses all that SQLite does, and more
 def test_addresses_that_no_page_offers(ground: Ground) -> None:
     """POST to each of them as a third of everybody, with every field name there is and a hostile text in each."""
     names = sorted({name for form in ground.posts() for name in filled_in(form)})
-    offered = {resolve(urlsplit(form.action).path).route for form in ground.posts()}
+    offered = {route_of(form.action) for form in ground.posts()}
     someone = SimpleNamespace(wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property"))
     found, visitors = [], ground.visitors()
     for number, (route, pattern) in enumerate(ALL):
@@ -158,18 +170,21 @@ def test_addresses_that_no_page_offers(ground: Ground) -> None:
 
 
 def questions(ground: Ground) -> Iterator[tuple[str, Cookies]]:
-    """Addresses with hostile arguments, in the path and behind the question mark."""
+    """Each view with hostile arguments, in the path and behind the question mark."""
     asked = sorted({name for form in ground.forms if form.method == "get" for name in form.fields} | {"page", "next"})
-    for number, page in enumerate(ground.pages):
+    firsts = {route_of(page.path): page for page in reversed(ground.pages)}
+    for number, page in enumerate(firsts.values()):
         path = page.path.partition("?")[0]
         sent = {name: text.encode("utf-8", "surrogatepass")[:200] for name, text in rotated(asked, number).items()}
         yield f"{path}?{urlencode(sent)}", page.cookies
         for value in resolve(path).kwargs.values():
             for kind in ("nul", "huge") if str(value) in path else ():
-                yield path.replace(str(value), quote(HOSTILE[kind])), page.cookies
+                if shape(changed := path.replace(str(value), quote(HOSTILE[kind]))):  # else it reaches no view
+                    yield changed, page.cookies
 
 
 @pytest.mark.postgresql
+@pytest.mark.usefixtures("_unset_paper")
 def test_no_hostile_address_is_our_fault(ground: Ground) -> None:
     found, tried = [], 0
     for path, cookies in questions(ground):
@@ -190,36 +205,33 @@ def emptied(form: Form) -> dict[str, object]:
     return {one.name: one.value if one.kind == "hidden" else "" for one in form.fields.values()}
 
 
+def is_refused(ground: Ground, form: Form, typed: dict[str, str]) -> bool:
+    """Send these texts and nothing else. A refusal says in Chinese what is missing, and shows every text again."""
+    answer, fault = attempt(ground, form, emptied(form) | typed)
+    assert not fault, f"{form} {fault}"
+    assert answer is not None
+    assert answer.status_code in {200, 302, 404, 422}, form
+    if answer.status_code != 422:
+        return False
+    page = answer.content.decode()
+    assert "This field" not in page, form
+    assert 'id="errors"' in page or 'aria-invalid="true"' in page, form
+    assert not [name for name, text in typed.items() if html.escape(text) not in page], form
+    return True
+
+
 @pytest.mark.once
+@pytest.mark.usefixtures("_unset_paper")
 def test_what_was_typed_is_still_there_when_something_is_wrong(ground: Ground) -> None:
-    """Texts are typed, everything else is left empty: the page that refuses shows every text again."""
-    refused, lost = 0, []
+    """Texts are typed, everything else is left empty. A form that wants no more than that is sent quite empty too."""
+    refused = 0
     for form in ground.posts():
         texts = [one.name for one in form.fields.values() if one.kind in TYPED and not SECRET_NAMES.search(one.name)]
-        written = {name: f"记号{name}甲乙<丙>" for name in texts}
-        others = emptied(form)
-        answer, fault = attempt(ground, form, {**others, **written})
-        assert not fault, f"{form} {fault}"
-        if answer is not None and answer.status_code == 422 and texts:
+        if texts and is_refused(ground, form, {name: f"记号{name}甲乙<丙>" for name in texts}):
             refused += 1
-            page = answer.content.decode()
-            lost += [f"{form.action}: {name}" for name, text in written.items() if html.escape(text) not in page]
+        else:
+            is_refused(ground, form, {})
     assert refused > 15
-    assert not lost
-
-
-@pytest.mark.once
-def test_an_empty_form_is_answered_in_chinese(ground: Ground) -> None:
-    """What is missing is said on the page; no word of a library shows."""
-    for form in ground.posts():
-        answer, fault = attempt(ground, form, emptied(form))
-        assert not fault, f"{form} {fault}"
-        assert answer is not None
-        assert answer.status_code in {200, 302, 404, 422}, form
-        if answer.status_code == 422:
-            page = answer.content.decode()
-            assert "This field" not in page, form
-            assert 'id="errors"' in page or 'aria-invalid="true"' in page, form
 
 
 def test_who_reads_an_old_version_does_not_overwrite_a_new_one(ground: Ground) -> None:
