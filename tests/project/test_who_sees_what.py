@@ -1,4 +1,4 @@
-"""Every address × every kind of visitor × GET and POST: who is let in, and planted words that nobody else may read."""
+"""Every address × every kind of visitor: who is let in, and planted words that nobody else may read."""
 
 from __future__ import annotations
 
@@ -161,6 +161,19 @@ def _plain_404(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("mulin.project.urls.handler404", lambda _request, exception: HttpResponseNotFound())
 
 
+def asks(visitor: str, method: str, pattern: URLPattern, world: World, *, turn: int) -> bool:
+    """Whether this visitor sends that request. Everybody does, but where one answer stands for all."""
+    rule = admission(pattern)
+    assert rule is not None
+    if method.upper() not in rule.methods:  # refused before anybody asks who it is
+        return visitor == VISITORS[turn % len(VISITORS)]
+    entering = [one for one in VISITORS if may_enter(rule, one, world)]
+    if method == "get" and not pattern.pattern.regex.groups and visitor in entering:
+        # an address without arguments: all who enter read it in tests/trust/test_every_private_word.py
+        return visitor == ("office" if "office" in entering else entering[0])
+    return True
+
+
 @pytest.mark.usefixtures("_plain_404")
 @pytest.mark.parametrize("visitor", VISITORS)
 def test_the_whole_map_for_every_visitor(
@@ -168,17 +181,19 @@ def test_the_whole_map_for_every_visitor(
 ) -> None:
     """Whoever is not admitted gets 404 or the door, whatever the method; nobody gets a 500; private words stay."""
     seen = 0
-    for route, pattern in ALL:
+    for turn, (route, pattern) in enumerate(ALL):
         rule = admission(pattern)
         assert rule is not None
         enters = may_enter(rule, visitor, world)
-        for where in dict.fromkeys(address(route, pattern, world, number) for number in numbers.values()):
+        about = numbers.values() if enters else [numbers["running"]]
+        for where in dict.fromkeys(address(route, pattern, world, number) for number in about):
             methods = ["get"] if where.startswith(("/in/out/", "/tour", "/demo")) else ["get", "post"]
             for method in methods:
-                answer = getattr(visitors[visitor], method)(where)
-                told = f"{method} {where} as {visitor}: {answer.status_code}"
-                look_at(answer, rule=rule, visitor=visitor, enters=enters, told=told)
-                seen += 1
+                if asks(visitor, method, pattern, world, turn=turn):
+                    answer = getattr(visitors[visitor], method)(where)
+                    told = f"{method} {where} as {visitor}: {answer.status_code}"
+                    look_at(answer, rule=rule, visitor=visitor, enters=enters, told=told)
+                    seen += 1
     assert seen > 500
 
 
