@@ -1,4 +1,4 @@
-"""Every form sent eight times at once is done once; and the same act by several people at once."""
+"""Every form sent several times at once is done once; and the same act by several people at once."""
 
 from __future__ import annotations
 
@@ -6,8 +6,11 @@ import re
 import shutil
 import threading
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from datetime import timedelta
+from itertools import cycle
 
 import pytest
 from django.core.cache import cache
@@ -44,35 +47,48 @@ def ground(transactional_db: None, walked: Callable[[], Ground], settings: objec
     cache.clear()
 
 
-def at_once(work: Callable[[int], object], times: int = PRESSES) -> list[object]:
-    """What came of each, started together; an exception is what came of it."""
-    came: list[object] = []
+def together(pool: ThreadPoolExecutor, work: Callable[[int], object], times: int) -> list[object]:
+    """What came of each, started together in the threads of the pool; an exception is what came of it."""
     start = threading.Barrier(times)
 
-    def one(number: int) -> None:
+    def one(number: int) -> object:
+        start.wait()
+        return work(number)
+
+    started = [pool.submit(one, number) for number in range(times)]
+    return [each.exception() or each.result() for each in started]
+
+
+@contextmanager
+def threads(count: int) -> Iterator[ThreadPoolExecutor]:
+    """Threads that keep their connections to the end, as those of a server do: a new one is slow for a while."""
+    with ThreadPoolExecutor(count) as pool:
         try:
-            start.wait()
-            came.append(work(number))
-        except Exception as fault:  # noqa: BLE001 - looked at by the test
-            came.append(fault)
+            yield pool
         finally:
-            connections.close_all()
-
-    threads = [threading.Thread(target=one, args=(number,)) for number in range(times)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
-    return came
+            together(pool, lambda _number: connections.close_all(), count)
 
 
-def rows() -> Rows:
-    """Every row by table and key, without what differs in every row."""
+def at_once(work: Callable[[int], object], times: int = PRESSES) -> list[object]:
+    """What came of each, started together."""
+    with threads(times) as pool:
+        return together(pool, work, times)
+
+
+def last_writes() -> set[tuple[str, int]]:
+    """Each table with the last transaction of PostgreSQL that left a row in it."""
+    tables = sorted(set(connection.introspection.table_names()) - BESIDE)
+    asked = (f"SELECT %s, max(xmin::text::bigint) FROM {connection.ops.quote_name(table)}" for table in tables)  # noqa: S608 - the database's own names
+    with connection.cursor() as cursor:
+        cursor.execute(" UNION ALL ".join(asked), tables)
+        return set(cursor.fetchall())
+
+
+def rows(tables: Iterable[str]) -> Rows:
+    """Every row of these by table and key, without what differs in every row."""
     found: Rows = {}
     with connection.cursor() as cursor:
-        for table in connection.introspection.table_names(cursor):
-            if table in BESIDE:
-                continue
+        for table in tables:
             cursor.execute(f"SELECT * FROM {connection.ops.quote_name(table)}")  # noqa: S608 - the database's own names
             names = [column[0] for column in cursor.description]
             plain = [index for index, name in enumerate(names) if not name.endswith(OWN) and name not in OWN]
@@ -103,18 +119,24 @@ def once_only(form: Form) -> bool:
 
 
 @pytest.mark.postgresql  # SQLite lets one write at a time, so it would show less
-def test_every_form_with_a_token_is_done_once(ground: Ground) -> None:
-    """Eight equal requests in parallel, for each form that has one: no new row twice, no fault, the register whole."""
+@pytest.mark.usefixtures("_unset_paper")
+@pytest.mark.parametrize("presses", [(PRESSES, 2, 2, 2), pytest.param((PRESSES,), marks=pytest.mark.soak)], ids=str)
+def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int, ...]) -> None:
+    """Equal requests in parallel, for each form that has one: no new row twice, no fault, the register whole."""
     forms = [form for form in ground.posts() if once_only(form)]
     assert len(forms) > 25
-    done, after = 0, rows()
-    for form in forms:
-        sent, before = filled(form), after
-        answers = at_once(lambda _number, form=form, sent=sent: send(form, rewound(sent)).status_code)
-        assert all(isinstance(code, int) and code < 500 for code in answers), f"{form} {answers}"
-        after = rows()
-        assert not doubled(before, after), form
-        done += any(code in {200, 302} for code in answers)
+    done, writes = 0, last_writes()
+    before = rows(dict(writes))
+    with threads(PRESSES) as pool:
+        for form, times in zip(forms, cycle(presses)):
+            sent = filled(form)
+            answers = together(pool, lambda _number, form=form, sent=sent: send(form, rewound(sent)).status_code, times)
+            assert all(isinstance(code, int) and code < 500 for code in answers), f"{form} {answers}"
+            earlier, writes = writes, last_writes()
+            after = rows(dict(writes - earlier))
+            assert not doubled(before, after), form
+            before |= after
+            done += any(code in {200, 302} for code in answers)
     assert done > 80, "the others are refused as they are filled in, and prove nothing"
     assert list(checks.findings()) == []
 
