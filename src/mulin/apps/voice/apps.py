@@ -22,7 +22,6 @@ class VoiceConfig(AppConfig):
             merging,
             news,
             owed,
-            owed_urging,
             personal_data,
             petitions,
             policies,
@@ -60,7 +59,6 @@ class VoiceConfig(AppConfig):
         checks.register()
         news.register()
         owed.register()
-        owed_urging.register()
         meetings.subscribe()
         speakers.subscribe()
         events.subscribe(events.ConsentWithdrawn, consent.on_consent_withdrawn)

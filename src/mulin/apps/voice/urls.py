@@ -3,6 +3,7 @@
 from django.urls import path
 
 from mulin.apps.voice.desk import (
+    attributing,
     categories,
     exporting,
     hers,
@@ -13,7 +14,6 @@ from mulin.apps.voice.desk import (
     sentences,
     sheets,
     units,
-    who_spoke,
     working,
 )
 from mulin.apps.voice.desk import petitions as petition_desk
@@ -63,7 +63,7 @@ urlpatterns = [
     path("desk/paper/<str:code>/", sheets.sheet, name="sheet"),
     path("desk/hers/<str:number>/", hers.hers, name="hers"),
     path("desk/hers/<str:number>/known/", hers.known, name="known"),
-    path("desk/hers/<str:number>/who/", who_spoke.who, name="who"),
+    path("desk/hers/<str:number>/who/", attributing.who, name="who"),
     path("desk/hers/<str:number>/form.pdf", hers.her_sheet, name="her_sheet"),
     path("desk/sentences/", sentences.sentences, name="sentences"),
     path("desk/voices/", working.pile, name="pile"),
@@ -78,7 +78,7 @@ urlpatterns = [
     path("desk/calls/<int:pk>/", judging.call_done, name="call_done"),
     path("desk/phone/<str:number>/", judging.phone, name="phone"),
     path("desk/judge/<str:number>/", judging.judge_for_her, name="judge_desk"),
-    path("desk/judge/<str:number>/undo/", who_spoke.judged_by_another, name="unjudge"),
+    path("desk/judge/<str:number>/undo/", attributing.judged_by_another, name="unjudge"),
     path("desk/routes/", routes.overview, name="routes"),
     path("desk/routes/<uuid:route>/end/", routes.end, name="route_end"),
     path("desk/categories/", categories.overview, name="categories"),

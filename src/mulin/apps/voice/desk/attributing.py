@@ -1,0 +1,64 @@
+"""记错人了: what was said, or judged, is put down to the right person."""
+
+from __future__ import annotations
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.voice.actions import attributing
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.voices import own_page
+from mulin.core import gate
+from mulin.core.access.views.wrong_person import WhoForm, asked
+from mulin.core.pages import Request, page
+from mulin.core.submit import press
+
+
+class SpeakerForm(WhoForm):
+    """Who spoke after all, and whether somebody else has the slip."""
+
+    slip_astray = forms.BooleanField(label=gettext_lazy("回执在别人手里，作废"), required=False)
+
+
+@page(verb="voice.record", post=True)
+def who(request: Request, number: str) -> HttpResponse:
+    """Who spoke, and what follows when it was somebody else."""
+    viewer, now = request.viewer, timezone.now()
+    rows = Voice.objects.select_related("thread", "words", "place", "speaker__place", "speaker_group")
+    voice = gate.get(rows, viewer, "read", thread__number=number)
+    gate.need(viewer, "voice.record", voice)
+    judged = attributing.still_counts(own_page(voice, now=now).judged, voice, attributing.ASKED)
+    name = getattr(voice.speaker or voice.speaker_group, "name", voice.speaker_name) or _("不留名")
+    return asked(
+        request,
+        what=voice.words.text,
+        was=f"{name} · {voice.speaker.place.title}" if voice.speaker else name,
+        back=reverse("voice:voice_desk", args=[number]),
+        then=[
+            _("凭邻里卡，改由这一位看得到、评得了，原来那位看不到了。"),
+            _("回执照样有效；勾了作废，再给本人补一张。") if voice.slip_printed_at else _("还没有印回执。"),
+            _("还没有说到的进展，改告诉这一位。"),
+            _("已经记下的评议是问原来那位的，不算了，请再问这一位。") if judged else _("已经了结的评议不变。"),
+        ],
+        move=lambda person, form: attributing.put_down_to(
+            number=number, person=person, slip_astray=form.cleaned_data["slip_astray"], by=viewer, now=now
+        ),
+        form=SpeakerForm(request.POST or None),
+    )
+
+
+@page(verb="voice.judge", get=False, post=True)
+def judged_by_another(request: Request, number: str) -> HttpResponse:
+    """It was not the speaker who judged: somebody else took the telephone."""
+    viewer = request.viewer
+    gate.get(Voice.objects.all(), viewer, "read", thread__number=number)
+    with press(request, messages.WARNING):
+        attributing.judged_by_another(number=number, by=viewer, now=timezone.now())
+        messages.success(request, _("去掉了，请再问本人。"))
+    return redirect("voice:judge_desk", number=number)
