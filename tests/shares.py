@@ -15,17 +15,18 @@ TOGETHER = {
     "tests/project/demo/": "the demo",
     "tests/trust/test_every_": "the walk",
     "tests/trust/test_eight_presses": "the walk",
+    "tests/project/test_move.py": "migrating",  # apart, one would wait for the other's migrations
+    "tests/project/test_migrating.py": "migrating",
 }
 ALONE = {"tests/project/test_who_sees_what.py", "tests/project/demo/test_days.py"}  # each test builds its own
 LONGEST = (
+    "migrating",
     "the walk",
     "the demo",
     "tests/project/year/",
-    "tests/project/test_move.py",
     "tests/project/test_cut_off.py",
     "tests/project/test_two_schemas.py",
     "tests/promises/test_installations.py",
-    "tests/trust/test_migrations_over_rows.py",
     "tests/trust/test_database_restart.py",
     "tests/project/test_restore.py",
     "tests/project/test_package.py",
