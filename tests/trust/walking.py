@@ -21,7 +21,7 @@ from urllib.parse import quote_plus, urljoin, urlsplit
 
 import lxml.html
 from django.conf import settings
-from django.contrib.auth import get_user
+from django.contrib.auth import HASH_SESSION_KEY, SESSION_KEY, get_user
 from django.contrib.sessions.backends.db import SessionStore
 from django.contrib.sessions.models import Session
 from django.core.cache import cache as kept
@@ -31,6 +31,7 @@ from django.test import Client
 from django.urls import Resolver404, resolve
 from django.utils import timezone
 
+from mulin.core.access.models import Login
 from mulin.core.records.days import local_day
 from tests.pages import samples
 from tests.world import photo
@@ -144,13 +145,18 @@ class Ground:
         seen: set[tuple[str, ...]] = set()
         queue: list[tuple[str, Cookies]] = []
         sessions: dict[object, Cookies] = {}  # each visitor signs in once, and again when a sample ended her session
+        opened: dict[str, dict[str, Any]] = {}
         for sample in samples.PAGES:
             path, steps = sample.url(), (sample.sign_in, sample.prepare)
             if sample.prepare or not _is_signed_in(sessions.get(steps, {}).get(settings.SESSION_COOKIE_NAME)):
                 sessions[steps] = sample.cookies()
+                if key := sessions[steps].get(settings.SESSION_COOKIE_NAME):
+                    opened[key] = SessionStore(key).load()
             cookies = sessions[steps]
             seen.add(shape(path) or ())
             queue += [(link, cookies) for link in self._look(path, cookies, sampled=True)]
+        for key, session in opened.items():
+            _open_again(key, session)
         while queue:
             path, cookies = queue.pop(0)
             which = shape(path)
@@ -158,8 +164,6 @@ class Ground:
                 continue
             seen.add(which)
             queue += [(link, cookies) for link in self._look(path, cookies, sampled=False)]
-        for key in {page.cookies.get(settings.SESSION_COOKIE_NAME) for page in self.pages}:
-            _is_signed_in(key)  # throws away a session that ended while the samples were made, as the next page would
         self.forms = self._forms()
 
     def _look(self, path: str, cookies: Cookies, *, sampled: bool) -> list[str]:
@@ -204,6 +208,13 @@ def _is_signed_in(session_key: str | None) -> bool:
     asked = HttpRequest()
     asked.session = SessionStore(session_key)
     return get_user(asked).is_authenticated
+
+
+def _open_again(key: str, session: dict[str, Any]) -> None:
+    """Later samples give out new cards and passwords, which ends a session; its links and forms still need it."""
+    if SESSION_KEY in session:
+        session[HASH_SESSION_KEY] = Login.objects.get(pk=session[SESSION_KEY]).get_session_auth_hash()
+        Session.objects.save(key, session, timezone.now() + timedelta(days=1))
 
 
 def _names(folder: Path) -> set[str]:
