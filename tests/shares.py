@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-PARTS = 6  # of the pages, each of which opens a browser and makes the rows of the samples
 TOGETHER = {
+    "tests/pages/": "the pages",
     "tests/project/demo/": "the demo",
     "tests/trust/test_every_": "the walk",
     "tests/trust/test_eight_presses": "the walk",
@@ -20,6 +20,7 @@ TOGETHER = {
 }
 ALONE = {"tests/project/test_who_sees_what.py", "tests/project/demo/test_days.py"}  # each test builds its own
 LONGEST = (
+    "the pages",
     "migrating",
     "the walk",
     "the demo",
@@ -33,16 +34,13 @@ LONGEST = (
     "tests/project/demo/test_days.py",
     "tests/apps/voice/test_random_life.py",
     "tests/project/serving/test_killed_server.py",
-    "tests/pages/",
     "tests/project/test_who_sees_what.py",
 )
 
 
 def share(nodeid: str) -> str:
     """The share a test belongs to."""
-    file, _, test = nodeid.partition("::")
-    if file == "tests/pages/test_pages.py":
-        return f"{file} {sum(test.encode()) % PARTS}"
+    file = nodeid.partition("::")[0]
     if file in ALONE:
         return nodeid
     return next((name for begin, name in TOGETHER.items() if file.startswith(begin)), file)
