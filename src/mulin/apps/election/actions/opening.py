@@ -150,11 +150,11 @@ def on_meeting_called(event: MeetingCalled) -> None:
             _move(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
 
 
-def refuse_candidate(meeting: str, by: Viewer) -> None:
+def refuse_candidate(meeting: Meeting, by: Viewer) -> None:
     """The meeting's list and sign-in say who votes, so a candidate may not keep them."""
-    hers = concerned(by.name, by.person).filter(election__meeting__thread__number=meeting)
-    stands = hers.exclude(election__phase__in=ENDED).exists()
-    need(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
+    for election in Election.objects.filter(meeting=meeting).values_list("pk", "phase", named=True):
+        stands = election.phase not in ENDED and concerned(by.name, by.person).filter(election=election.pk).exists()
+        need(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
 
 
 def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:

@@ -21,8 +21,8 @@ from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import Line, Writer, writing
 
-# Asked with a meeting's number before somebody writes on it; an app refuses a party to what the meeting takes up.
-guards: list[Callable[[str, Viewer], None]] = []
+# Asked before somebody writes on a meeting; an app refuses a party to what the meeting takes up.
+guards: list[Callable[[Meeting, Viewer], None]] = []
 
 
 @dataclass
@@ -118,7 +118,7 @@ def transition(
             need_at(by, "meeting.call", held.meeting.place_path)
             if any(item.about for item in held.state.items.values()):
                 for guard in guards:
-                    guard(number, by)
+                    guard(held.meeting, by)
         held.again, before = idempotency.claim(token, now=now) is not None, held.state
         yield held
         if not held.again:
