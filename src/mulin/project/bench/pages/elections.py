@@ -83,25 +83,25 @@ def bare_table(row: Election, _request: HttpRequest) -> HttpResponse:
     return HttpResponse(f"{[one.name for one in row.candidates.all()]}{sheets}", content_type="text/plain")
 
 
-def _saving(row: Election, number: int) -> float:
+def _saving(seat: Seat, number: int) -> float:
     """CPU milliseconds for saving the ballot of that number."""
-    seat, spent = Seat.objects.select_related("table__election__thread").get(table__election=row, role="first"), []
-    for _ in range(SAVES):
-        with transaction.atomic():
-            began = time.process_time()
-            counting.type_sheets(seat=seat, readings={number: Reading("o-o-ooooo---")}, now=timezone.now())
-            spent.append(time.process_time() - began)
-            transaction.set_rollback(True)
-    return statistics.median(spent) * 1e3
+    with transaction.atomic():
+        began = time.process_time()
+        counting.type_sheets(seat=seat, readings={number: Reading("o-o-ooooo---")}, now=timezone.now())
+        spent = time.process_time() - began
+        transaction.set_rollback(True)
+    return spent * 1e3
 
 
 def saving() -> Iterator[Figure]:
-    """The first ballot of a table beside its 5,000th."""
+    """The first ballot of a table beside the 5,000th of another, by turns: the machine's speed may change meanwhile."""
     with transaction.atomic():
-        row = counted("SL", MANY)
-        first = _saving(row, 1)
-        typed(row, MANY - 1)
-        last = _saving(row, MANY)
+        rows = counted("SL", MANY), counted("XS", MANY)
+        typed(rows[1], MANY - 1)
+        typists = Seat.objects.select_related("table__election__thread").filter(role="first")
+        empty, full = (typists.get(table__election=row) for row in rows)
+        turns = [(_saving(empty, 1), _saving(full, MANY)) for _ in range(SAVES)]
+        first, last = map(statistics.median, zip(*turns, strict=True))
         transaction.set_rollback(True)
     yield Figure(
         "ballot_save.cpu_ms", round(last, 2), "ms", SAVES, "the first ballot", round(first, 2), note="the 5,000th"
