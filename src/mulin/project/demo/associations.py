@@ -143,7 +143,8 @@ def _january(stage: Stage) -> Play:
     """Last year's accounts, of those that owe one."""
     year = stage.today.year
     yield (now := midnight(date(year, 1, 1)) + timedelta(hours=7))
-    for number in Association.objects.filter(queries.owing(year - 1)).values_list("thread__number", flat=True):
+    owing = Association.objects.filter(queries.owing(year - 1)).order_by("pk")
+    for number in owing.values_list("thread__number", flat=True):
         associations.post(number=number, year=year - 1, by=stage.cast.office(2), now=now)
         stage.done += 1
 
