@@ -23,6 +23,7 @@ from mulin.project.collecting import seldom_collecting
 from mulin.project.demo import articles, cast, diaries, layout, neighbourhood, people, stories, units, ways, year
 from mulin.project.demo.chance import repeatable
 from mulin.project.demo.telling import Stage
+from mulin.project.ready import load_libraries
 
 MARK = "demo:built"
 SEED, RESIDENTS = 1, 5000
@@ -115,6 +116,7 @@ def fill(options: Options, *, progress: Progress = _quiet) -> Built:
     """
     start = year.beginning(options.today)
     chosen = told(options)
+    load_libraries()  # loading them draws random bytes, which must not come out of the repeatable ones
     with repeatable(f"{options.seed} {options.today} {options.residents}"):
         progress("地方和居民 · places and people", 1)
         town = layout.draw(options.seed)
