@@ -173,6 +173,7 @@ def test_the_posted_list_has_six_neighbours_in_a_line_and_no_door(town, world):
     voters.enrol(people=[world.wang], ground="hukou", **town.how)
     (sheet,) = notices.voters(Frame(town.file, "", "", town.today, ""))
     assert [sum(map(bool, row[1:])) for row in sheet.rows] == [6, 6, 1]
+    assert sheet.number_head == "行"
     assert (sheet.rows[-1][0], sheet.intro[1][-7:]) == (world.door.parent.title, "共 13 位。")
 
 

@@ -75,6 +75,8 @@ class ListSheet:
         QR code at the head, and what it is for; may be empty.
     english
         Whether the words round the table are English.
+    number_head
+        Heads the column of numbers, where "No." would be taken to count what the rows hold.
 
     """
 
@@ -95,6 +97,7 @@ class ListSheet:
     link: str = ""
     scan: str = ""
     english: bool = False
+    number_head: str = ""
 
     def __post_init__(self) -> None:
         piece.line("标题", self.title)
@@ -109,6 +112,7 @@ class ListSheet:
         if self.link:
             piece.link(self.link)
         piece.line("扫码", self.scan, 60, needed=False)
+        piece.line("序号", self.number_head, 4, needed=False)
         if not 6 <= self.row_mm <= 60:
             raise BadSheet("行高", "要在 6 到 60 毫米之间")
 
@@ -149,4 +153,5 @@ class ListSheet:
             "qr": qr(self.link) if self.link else None,
             "scan": flat(self.scan),
             "english": self.english,
+            "number_head": flat(self.number_head) or ("No." if self.english else "序号"),
         }

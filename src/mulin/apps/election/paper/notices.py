@@ -219,7 +219,7 @@ def voters(frame: Frame) -> list[ListSheet]:
             _("对名单有意见，请在 %(day)s以前（含当天）向选举委员会申诉。") % {"day": long_day(last)}
             + wording.cited(rules, "ruling_days")
         )
-    return [frame.table(NOTICES["list"], columns, rows, intro, row_mm=6)]
+    return [frame.table(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]
 
 
 def proxies(frame: Frame) -> list[ListSheet]:

@@ -21,7 +21,7 @@
     align: (x, y) => horizon + if x == 0 { right } else { sides.at(it.columns.at(x - 1).align) },
     fill: (x, y) => if y == 0 { bamboo } else if calc.even(y) { rgb("#f6f3ec") },
     stroke: (x, y) => if it.row_mm >= 12 { 0.5pt + hair } else { (bottom: 0.5pt + hair) },
-    table.header(repeat: true, ..(if it.english [No.] else [序号],).map(c => text(fill: white, size: 9pt, c)), ..it.columns.map(c => text(fill: white, strong(c.title)))),
+    table.header(repeat: true, text(fill: white, size: 9pt, it.number_head), ..it.columns.map(c => text(fill: white, strong(c.title)))),
     ..rows.enumerate(start: 1).map(((n, row)) => (numbered(n), ..cells(row))).flatten(),
     ..if it.total.len() > 0 { (table.hline(stroke: 1pt + ink), [], ..it.total.map(strong)) },
   )
