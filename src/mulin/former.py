@@ -59,6 +59,8 @@ MODULES = {
     "mulin.core.records.telling": "entry_text",
     "mulin.core.records.unchanged": "fragment_cache",
     "mulin.core.written": "csv_export",
+    "mulin.portal.findable": "search.sources",
+    "mulin.portal.finding": "search.query",
     "mulin.portal.unchanged": "page_cache",
     "mulin.project.backup.nights": "schedule",
     "mulin.project.backup.roll": "keys_file",

@@ -1,7 +1,7 @@
 """查找: a register number leads straight there; else what contains the words, as far as the viewer sees it.
 
 Each kind of thing has a section, and a page of its own results (`kind=`). The desk's own three are `SECTIONS`; all
-others are in `findable`.
+others are in `sources`.
 Nothing is counted: a page knows only whether there are more.
 """
 
@@ -38,8 +38,9 @@ from mulin.core.records.numbering import BadNumber, parse
 from mulin.core.typed import plain
 from mulin.engines.text.showing import Piece, excerpt
 from mulin.engines.text.tokens import normal
-from mulin.portal import findable, finding
 from mulin.portal.addresses import address
+from mulin.portal.search.query import Source, find
+from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
 from mulin.portal.templatetags.mulin import day
 
 FEW, ROWS, DEEPEST = 5, 20, 50  # results of a section, of a page, and how many pages
@@ -130,7 +131,7 @@ SECTIONS = (
 class Shown:
     """A section as the page shows it."""
 
-    section: Section | finding.Source
+    section: Section | Source
     hits: list[Hit]
     more: bool
 
@@ -164,8 +165,8 @@ def _home(request: Request) -> str:
     return community_path(path) if path else ""
 
 
-def _others(sources: Sequence[finding.Source], request: Request, words: str, start: int, count: int) -> list[Shown]:
-    found = finding.find(sources, request.viewer, words, most=start + count + 1, home=_home(request))
+def _others(sources: Sequence[Source], request: Request, words: str, start: int, count: int) -> list[Shown]:
+    found = find(sources, request.viewer, words, most=start + count + 1, home=_home(request))
     marked = normal(words).split()
     shown = []
     for code, source in {source.code: source for source in sources}.items():
@@ -188,7 +189,7 @@ def search(request: Request) -> HttpResponse:
     if straight:
         return redirect(straight)
     sections = [section for section in SECTIONS if viewer.can_somewhere(section.verb)] if works else []
-    sources = findable.FOR_STAFF if works else findable.FOR_ALL
+    sources = FOR_STAFF if works else FOR_ALL
     if phones.looked_up(words):  # somebody rings: who is it?
         sections = sorted(sections, key=lambda section: section.code != "people")
     own = next((section for section in sections if section.code == request.GET.get("kind")), None)

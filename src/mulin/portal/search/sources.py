@@ -50,7 +50,7 @@ from mulin.core.records.days import local_day
 from mulin.core.records.models import Thread
 from mulin.core.typed import plain
 from mulin.portal.addresses import PAGES
-from mulin.portal.finding import Cells, Source
+from mulin.portal.search.query import Cells, Source
 
 NUMBER = "thread__number"
 NUMBERS = (NUMBER, "number")  # columns in which no Chinese word need be looked for
