@@ -8,14 +8,18 @@ from datetime import timedelta
 import pytest
 from django.urls import reverse
 
-from mulin.apps.election.actions import boxes, opening, results, voters
+from mulin.apps.election.actions import boxes, candidates, opening, results, voters
 from mulin.apps.election.queries import plan, register
+from mulin.core.access import hands
+from mulin.core.access.actions.tasks import take_task
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint
+from mulin.core.groups.models import Group
 from mulin.core.language import short_day
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import add_person
+from mulin.core.records import owed
 from mulin.core.refusals import Refusal
 from mulin.project.bench.pages.measuring import questions
 from tests.apps.election.polls import FOUR_WIN, SEVEN, Poll
@@ -39,6 +43,27 @@ def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world
             meetings.sign_in(listed=line.uuid, **hers)
     meetings.sign_in(listed=line.uuid, by=world.clerk, **how)
     assert poll.file.headcount == (3, 1)
+
+
+def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_her_colleagues(world):
+    poll, clerk = Poll(world.committee), world.clerk
+    colleague, hold = replace(world.worker, grants=clerk.grants), "meetings.hold"
+    electing = poll.row.meeting.thread.number
+    other = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
+
+    def keys(viewer, only=""):
+        return {task.key for task in owed.waiting(viewer, now=poll.now, only=only)} & {poll.number, electing, other}
+
+    for kind, key in ((hold, electing), (hold, other), ("election.next", poll.number)):
+        take_task(kind=kind, key=key, taking=True, by=clerk, now=poll.now)
+    poll.nominate("丁一").nominate(clerk.name)
+    assert keys(clerk) == keys(clerk, hold) == {other}
+    assert keys(colleague) == {poll.number, electing, other}
+    tasks = owed.waiting(colleague, now=poll.now)
+    whose = hands.of(tasks, colleague, poll.today)
+    assert [task.key for task in tasks if whose[hands.mark(task)].taken] == [other]
+    candidates.withdraw(order=2, reason="本人退出", **poll.how)
+    assert keys(clerk) == keys(colleague)
 
 
 def test_the_room_and_the_election_lead_to_each_other(hall, world):

@@ -1,4 +1,4 @@
-"""The next deadline of every election, from two weeks before it."""
+"""The next deadline of every election, from two weeks before it. A candidate gets no task of its meeting."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.models import Election
-from mulin.apps.election.policies import VERB, run_by
+from mulin.apps.election.policies import VERB, recused, run_by
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
 from mulin.core.records.days import local_day
@@ -22,7 +22,9 @@ def _waiting(viewer: Viewer, now: datetime) -> QuerySet[Election]:
 
 
 def register() -> None:
-    """Name the kind."""
+    """Name the kind. The recusal shares its sign, so it costs nothing where no election runs."""
+    running = owed.Sign(Election, Q(due_on__isnull=False), "place__path")
+    owed.recusals.append(owed.Recusal("meeting.call", recused, "election__meeting__thread__number", running))
     owed.register(
         owed.Kind(
             name="election.next",
@@ -35,6 +37,6 @@ def register() -> None:
             url=lambda number: reverse("election:keep", args=[number]),
             covers=("election.Election.due_on",),
             place="place__path",
-            sign=owed.Sign(Election, Q(due_on__isnull=False), "place__path"),
+            sign=running,
         )
     )

@@ -12,6 +12,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.models import Candidate, Custody, Election, Objection, Seat, Voter
+from mulin.apps.election.policies import ENDED
 from mulin.apps.election.rules import marks
 from mulin.core.gate import Viewer
 from mulin.core.meetings.personal_data import GONE
@@ -24,7 +25,6 @@ from mulin.core.refusals import need
 
 RUNNING = _("选举还没有结束，名单要留着")
 PUBLIC = _("候选人和得票要依法公布、存档")
-ENDED = (Election.Phase.DONE, Election.Phase.CANCELLED)
 OVER, TABLE_OVER = Q(election__phase__in=ENDED), Q(table__election__phase__in=ENDED)
 
 

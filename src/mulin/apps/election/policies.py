@@ -13,6 +13,7 @@ from mulin.core.places.models import Kind
 from mulin.core.places.normal import name_key
 
 VERB = "election.run"
+ENDED = (Election.Phase.DONE, Election.Phase.CANCELLED)
 
 
 def concerned(name: str, person: str = "") -> QuerySet[Candidate]:
@@ -24,6 +25,11 @@ def concerned(name: str, person: str = "") -> QuerySet[Candidate]:
         hers = Q(name=name) | (door & Q(person__place__people__name_key=name_key(name)))
     # A name on one ballot must not lock out whoever runs the count.
     return Candidate.objects.filter(hers, withdrawn=False).exclude(proposer=Candidate.Proposer.BALLOT, checker="")
+
+
+def recused(viewer: Viewer) -> QuerySet[Candidate]:
+    """The candidates because of whom she has to leave a running election and its meeting to others."""
+    return concerned(viewer.name, viewer.person).exclude(election__phase__in=ENDED)
 
 
 def run_by(viewer: Viewer) -> QuerySet[Election]:

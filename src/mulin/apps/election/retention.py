@@ -9,7 +9,8 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.models import Custody, Election, Objection, Seat, Voter
-from mulin.apps.election.personal_data import ENDED, forget_objections
+from mulin.apps.election.personal_data import forget_objections
+from mulin.apps.election.policies import ENDED
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.personal_data import GONE
 from mulin.core.places.queries import in_villages

@@ -19,7 +19,7 @@ from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
 from mulin.core.records.days import local_day
-from mulin.core.records.lines import Line, cells, day_of, moment_of
+from mulin.core.records.lines import SIGN, Line, cells, day_of, moment_of
 
 Column = str | Expression
 
@@ -108,7 +108,21 @@ class Task:
         return self.kind.url(self.key)
 
 
+@dataclass(frozen=True)
+class Recusal:
+    """Tasks that a viewer must leave to her colleagues: those of that `verb` whose key is in column `key` of `rows`.
+
+    It is read in the same query as the tasks, and only where its `sign` stands.
+    """
+
+    verb: str
+    rows: Callable[[Viewer], QuerySet[Any]]
+    key: str
+    sign: Sign
+
+
 _KINDS: dict[str, Kind] = {}
+recusals: list[Recusal] = []
 
 
 def register(*kinds: Kind) -> None:
@@ -130,15 +144,21 @@ def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     """All that waits for the viewer, or `only` one kind: urgent tasks, today's appointments, then by the last day."""
     verbs = {"", *(grant.verb for grant in viewer.grants)}
     asked = [kind for kind in _KINDS.values() if only in {"", kind.name} and kind.verb in verbs]
-    found = ((kind, kind.rows(viewer, now)) for kind in (asked if only else _signed(asked, viewer)))
+    wanted: list[Kind | Recusal] = [*asked, *(one for one in recusals if any(kind.verb == one.verb for kind in asked))]
+    signed = wanted if only else _signed(wanted, viewer)
+    found = ((kind, kind.rows(viewer, now)) for kind in signed if isinstance(kind, Kind))
     parts = [_part(kind, rows) for kind, rows in found if not isinstance(rows, EmptyQuerySet)]
     if not parts:
         return []
+    parts += [_recused(one, viewer) for one in signed if isinstance(one, Recusal)]
+    lines = [line for (line,) in parts[0].union(*parts[1:], all=True)]
+    recused = {tuple(cells(line, 3)[1:]) for line in lines if line.startswith(SIGN)}
     tasks, today = [], local_day(now)
     last_day = cache(lambda due, day: due(day) if due else day)  # counting working days is dear, and days repeat
-    for (line,) in parts[0].union(*parts[1:], all=True):
-        name, key, written, by, place, text = cells(line, 6)
+    for name, key, written, by, place, text in (cells(line, 6) for line in lines if not line.startswith(SIGN)):
         kind, day = _KINDS[name], day_of(written) if written else today
+        if (kind.verb, key) in recused:
+            continue
         at = moment_of(written) if kind.timed else None
         task = Task(kind, text, key, last_day(kind.due, day), at, by, place)
         if shown := kind.refine(task, today) if kind.refine else task:
@@ -159,8 +179,13 @@ def _part(kind: Kind, rows: QuerySet[Any]) -> QuerySet[Any, tuple[str]]:
     )
 
 
-def _signed(asked: list[Kind], viewer: Viewer) -> list[Kind]:
-    """The kinds that may have a task for the viewer."""
+def _recused(one: Recusal, viewer: Viewer) -> QuerySet[Any, tuple[str]]:
+    """Lines without the name of a kind."""
+    return one.rows(viewer).order_by().values_list(Line(Value(""), Value(one.verb), one.key))
+
+
+def _signed(asked: list[Kind | Recusal], viewer: Viewer) -> list[Kind | Recusal]:
+    """The kinds that may have a task for the viewer, and the recusals that may concern her."""
     signs = tuple(dict.fromkeys(kind.sign for kind in asked if kind.sign))
     places: dict[Sign, list[str]] = {sign: [] for sign in signs}
     for turn, path in _places_of(signs).all() if signs else ():

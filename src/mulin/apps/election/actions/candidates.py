@@ -11,9 +11,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.election.actions.holding import Held, Who, holding, named
 from mulin.apps.election.actions.voters import against_age
 from mulin.apps.election.models import Candidate, Pledge
+from mulin.apps.election.policies import recused
 from mulin.apps.election.queries.file import candidate_digest
 from mulin.apps.election.rules import marks, wording
 from mulin.core import gate
+from mulin.core.access.actions.tasks import release_tasks
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.calling import line, paragraphs
 from mulin.core.places.models import Kind
@@ -102,6 +104,8 @@ def nominate(
         )
         if tidy(checker):
             _check(held, row, checker)
+        numbers = [number, *([held.row.meeting.thread.number] if held.row.meeting else [])]
+        release_tasks(keys=numbers, barred=lambda one: recused(one).filter(election=held.row).exists(), now=now)
         held.tell([person], "您被提名为候选人。不愿意参选，请告诉选举委员会。")
 
 

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions.holding import Held, columns, holding
 from mulin.apps.election.models import Election
-from mulin.apps.election.policies import VERB, concerned
+from mulin.apps.election.policies import ENDED, VERB, recused
 from mulin.apps.election.rules import preparing
 from mulin.apps.election.rules.usual import Rules
 from mulin.core.events import MeetingCalled
@@ -32,8 +32,6 @@ from mulin.core.records.locking import locked
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import writing
 from mulin.core.refusals import Refusal, need
-
-ENDED = (Election.Phase.DONE, Election.Phase.CANCELLED)
 
 
 def _when(starts_at: datetime, room: str, now: datetime) -> dict[str, str]:
@@ -152,8 +150,8 @@ def on_meeting_called(event: MeetingCalled) -> None:
 
 def refuse_candidate(meeting: Meeting, by: Viewer) -> None:
     """The meeting's list and sign-in say who votes, so a candidate may not keep them."""
-    for election in Election.objects.filter(meeting=meeting).values_list("pk", "phase", named=True):
-        stands = election.phase not in ENDED and concerned(by.name, by.person).filter(election=election.pk).exists()
+    for election in Election.objects.filter(meeting=meeting).values_list("pk", flat=True):
+        stands = recused(by).filter(election=election).exists()
         need(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from datetime import datetime
 
 from django.http import Http404
@@ -11,8 +12,10 @@ from django.utils.translation import gettext as _
 from mulin.core.access.hands import mark
 from mulin.core.access.models import Login, TakenTask
 from mulin.core.access.naming import uuids_of
+from mulin.core.access.viewers import viewer_of
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
+from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
 
 
@@ -28,3 +31,12 @@ def take_task(*, kind: str, key: str, taking: bool, by: Viewer, now: datetime) -
         TakenTask.objects.update_or_create(mark=mark(task), defaults={"login": login, "at": now})
     else:
         TakenTask.objects.filter(mark=mark(task), login=login).delete()
+
+
+def release_tasks(*, keys: Sequence[str], barred: Callable[[Viewer], bool], now: datetime) -> None:
+    """Free the tasks with these keys that were taken by somebody now `barred`, so that no colleague waits for her."""
+    today = local_day(now)
+    marks = [mark(owed.Task(kind, "", key, today)) for kind in owed.kinds() for key in keys]
+    for taken in TakenTask.objects.filter(mark__in=marks).select_related("login"):
+        if barred(viewer_of(taken.login, today=today, powers=False)):
+            taken.delete()
