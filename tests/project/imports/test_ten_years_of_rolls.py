@@ -15,7 +15,7 @@ import pytest
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import mark_left, merge_people
-from mulin.core.people.matching import Answer, Listed, Said, Why
+from mulin.core.people.matching import Answer, Said, Why
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.project.imports.fields import PEOPLE, guess
@@ -157,8 +157,8 @@ class Town:
         job = PeopleImport(by=SYSTEM, now=self.now, community=self.place(community))
         answers, meant = list[Answer](), Residents.meant
 
-        def heard(residents: Residents, said: Said, listed: Listed) -> Answer:
-            answers.append(meant(residents, said, listed))
+        def heard(residents: Residents, said: Said) -> Answer:
+            answers.append(meant(residents, said))
             return answers[-1]
 
         last = max(Person.records.values_list("pk", flat=True), default=0)

@@ -87,7 +87,7 @@ class Listed:
         told = _without_count(said)
         self._rows[told] += 1
         self._of[keys(said)[0]].add(told)
-        for fact in (_door(said.path), said.phone):
+        for fact in (door_of(said.path), said.phone):
             if fact:
                 self._years[said.name, fact].add(said.year)
 
@@ -101,16 +101,20 @@ class Listed:
 
     def shares(self, said: Said) -> bool:
         """Whether two of one name are behind her door or share her telephone, told apart by their years."""
-        return any(len(self._years.get((said.name, fact), ())) > 1 for fact in (_door(said.path), said.phone) if fact)
+        return any(len(self._years.get((said.name, fact), ())) > 1 for fact in (door_of(said.path), said.phone) if fact)
+
+    def has_name(self, one: Known) -> bool:
+        """Whether a row of her community bears her name."""
+        return community_path(one.path) + one.name in self.names
 
     def has(self, one: Known, said: Said) -> bool:
         """Whether another row than this one is about that person."""
         if one.name != said.name:
-            return keys(one)[0] in self.names
+            return self.has_name(one)
         other_year = _agree(said.year, one.year) < 0
         return any(
             (other_year or _agree(fact, mine) < 0) and any(_agree(year, one.year) >= 0 for year in years)
-            for fact, mine in ((_door(one.path), _door(said.path)), (one.phone, said.phone))
+            for fact, mine in ((door_of(one.path), door_of(said.path)), (one.phone, said.phone))
             if (years := self._years.get((one.name, fact)))
         )
 
@@ -145,7 +149,7 @@ def match(said: Said, known: Iterable[Known], listed: Listed = ALONE) -> Answer:
     said
         The row.
     known
-        Registered people who may be meant: those whose `keys` have one in common with the row's.
+        Registered people who may be meant: those whom `candidates.Candidates` finds for the row.
     listed
         The whole list.
 
@@ -251,7 +255,10 @@ def _one_name(said: Said, one: Known, facts: _Facts) -> bool | Why | None:
 
 
 def _other_name(said: Said, one: Known, facts: _Facts) -> Why | None:
-    """Whether somebody of another name may be meant: a slip of the pen, a new name, a number that was hers."""
+    """Whether somebody of another name may be meant: a slip of the pen, a new name, a number that was hers.
+
+    `candidates._likenesses` must let everybody through who is asked about here.
+    """
     if facts.year < 0 or one.left or community_path(one.path) != community_path(said.path):
         return None
     if facts.number > 0 and not counts_rows(said.number):
@@ -285,14 +292,14 @@ def counts_rows(number: str) -> bool:
 
 
 def keys(one: Said | Known) -> list[str]:
-    """By what she is looked for: name in her community, telephone with name, door, number; the name alone if she left.
+    """By what she is looked for: name in her community, telephone with name, number; the name alone if she left.
 
     >>> keys(Said("王桂芳", "BG/GH/3/201/", phone="110"))
-    ['BG/GH/王桂芳', '110王桂芳', 'BG/GH/3/201/', '王桂芳']
+    ['BG/GH/王桂芳', '110王桂芳', '王桂芳']
     """
     anywhere = one.name if isinstance(one, Said) or one.left else ""
     here, by_phone = community_path(one.path) + one.name, one.phone and one.phone + one.name
-    return list(filter(None, (here, by_phone, _door(one.path), one.number, anywhere)))
+    return list(filter(None, (here, by_phone, one.number, anywhere)))
 
 
 def _compare(said: Said, one: Known) -> _Facts:
@@ -315,15 +322,16 @@ def _agree(one: object, other: object) -> int:
 def _agree_on_door(one: str, other: str) -> int:
     """A building neither agrees with a door in it nor contradicts it."""
     if one == other:
-        return 1 if _door(one) else 0
+        return 1 if door_of(one) else 0
     return 0 if one.startswith(other) or other.startswith(one) else -1
 
 
-def _door(path: str) -> str:
+def door_of(path: str) -> str:
+    """The path of a door or building; empty for a whole community."""
     return path if community_path(path) != path else ""
 
 
 def _says_all(said: Said, one: Known, facts: _Facts) -> bool:
     """Whether all that the row says is registered of her: then she came in with an earlier copy of the list."""
-    wanted = (bool(said.year), bool(_door(said.path)), bool(said.phone))
+    wanted = (bool(said.year), bool(door_of(said.path)), bool(said.phone))
     return one.name == said.name and (facts.year, facts.door, facts.phone) == wanted

@@ -91,7 +91,7 @@ class _Listed(ABC):
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._today = by, now, local_day(now)
-        self._reader, self._residents = Reader(by=by, now=now, community=community, verb=needing.VERB), Residents()
+        self._reader = Reader(by=by, now=now, community=community, verb=needing.VERB)
         self._words = {name: Words(name, codes) for name, codes in self.coded.items()}
         self._living = Person.objects.filter(left_on=None).in_bulk()
         self._rows: list[tuple[Person, Any]] = []
@@ -100,14 +100,14 @@ class _Listed(ABC):
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Every mistake of the list."""
         self._rows, self._taken = [], set()
-        self._others = self._reader.survey(sheet, mapped)
+        self._residents = Residents(self._reader.survey(sheet, mapped))
         return walk(sheet, self.fields, mapped, self._take, progress)
 
     def _person(self, row: Row) -> Person | None:
         someone = self._reader.read(row)
         if someone is None:
             return None
-        answer = self._residents.meant(someone.said, self._others)
+        answer = self._residents.meant(someone.said)
         if answer.ask:
             asked = self._residents.question(answer, someone.name, self._reader)
             raise Wrong("door" if answer.why == Why.SEVERAL else "name", asked)

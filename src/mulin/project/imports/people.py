@@ -74,7 +74,7 @@ class PeopleImport:
         if self._others is None:
             self.survey(sheet, mapped)
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
-        return walk(sheet, PEOPLE, mapped, partial(self._take, Residents()), progress)
+        return walk(sheet, PEOPLE, mapped, partial(self._take, Residents(self._others or matching.ALONE)), progress)
 
     def _take(self, residents: Residents, row: Row) -> str:
         someone = self._reader.read(row)
@@ -84,13 +84,13 @@ class PeopleImport:
         said = someone.said
         if (said.year, said.phone, said.path) == (None, "", community_path(said.path)) and listed.twice(said):
             raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
-        answer = residents.meant(said, listed)
+        answer = residents.meant(said)
         known = answer.person
         if (known and known.pk in self._taken) or (answer.why is Why.SEVERAL and all(one.pk < 0 for one in answer.ask)):
             raise Wrong("name", _("和前面一行重复了。是另一位，请写出生年份或电话，再在“同一位”这一列写“不是”。"))
         if answer.ask:
             raise Wrong("name", residents.question(answer, someone.name, self._reader))
-        _check_entrance(someone.home, residents, listed)
+        _check_entrance(someone.home, residents)
         if known is None:
             mark = -1 - len(self._taken)
             self._taken.add(mark)
@@ -139,10 +139,9 @@ class PeopleImport:
                 journal.made(register_many(listed=listed, by=self._by, now=self._now))
 
 
-def _check_entrance(home: Home, residents: Residents, listed: matching.Listed) -> None:
+def _check_entrance(home: Home, residents: Residents) -> None:
     """3-2-201 may be the registered 3-201 or another flat: it is the same if somebody from there is on the list."""
-    there = residents.at(home.path) if home.entrance not in {"", "1"} else []
-    if there and not any(matching.keys(one)[0] in listed.names for one in there):
+    if home.entrance not in {"", "1"} and residents.only_others_at(home.path):
         said = _(
             "登记的%(door)s没有写单元，住的是别人。是同一户，请去掉单元；是另一户，请先在“地方”里加上带单元的门牌。"
         )

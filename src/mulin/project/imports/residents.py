@@ -11,7 +11,8 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.people import phone as phones
-from mulin.core.people.matching import Answer, Known, Listed, Said, Why, keys, match
+from mulin.core.people.candidates import Candidates
+from mulin.core.people.matching import Answer, Known, Listed, Said, Why, match
 from mulin.core.people.models import Person
 from mulin.core.places.queries import community_path
 from mulin.core.records.days import local_day
@@ -36,8 +37,8 @@ def _known(pk: int, key: str, facts: Sequence[Any]) -> Known:
 class Residents:
     """Everybody who is registered, found by what a list says."""
 
-    def __init__(self) -> None:
-        self._found: dict[str, tuple[Known, ...]] = {}  # nearly all hold one: half the memory of lists
+    def __init__(self, listed: Listed) -> None:
+        self._listed, self._candidates = listed, Candidates(listed)
         self._names: dict[int, str] = {}  # where a name is written otherwise than it is compared
         self._merged: dict[int, Known] = {}  # the records that were kept, by their keys
         for pk, name, key, *facts in Person.objects.order_by("pk").values_list(*COLUMNS).iterator(chunk_size=5000):
@@ -66,17 +67,16 @@ class Residents:
 
     def add(self, one: Known) -> None:
         """Let somebody be found."""
-        for key in keys(one):
-            self._found[key] = (*self._found.get(key, ()), one)
+        self._candidates.add(one)
 
-    def meant(self, said: Said, listed: Listed) -> Answer:
+    def meant(self, said: Said) -> Answer:
         """Whom the row means."""
-        found = dict.fromkeys(one for key in keys(said) for one in self._found.get(key, ()))
-        return match(said, found, listed)
+        return match(said, self._candidates.of(said), self._listed)
 
-    def at(self, path: str) -> list[Known]:
-        """Who was registered behind a door before this list."""
-        return [one for one in self._found.get(path, ()) if one.pk > 0 and not one.left]
+    def only_others_at(self, path: str) -> bool:
+        """Whether people were registered behind a door before this list, and none of them is on it."""
+        there = [one for one in self._candidates.behind(path) if one.pk > 0 and not one.left]
+        return bool(there) and not any(map(self._listed.has_name, there))
 
     def name(self, one: Known) -> str:
         """Her name as it is written."""
