@@ -7,7 +7,7 @@ from functools import partial
 
 from django.utils import timezone
 
-from mulin.apps.sharing.actions import boxes, cataloguing, keeping, lending, reserving, stocktaking, waiting
+from mulin.apps.sharing.actions import boxes, cataloguing, lending, reserving, setup, stocktaking, waiting
 from mulin.apps.sharing.actions.cataloguing import Facts
 from mulin.apps.sharing.models import Box, Item, Loan, Station
 from mulin.apps.timebank.actions import offering
@@ -26,7 +26,7 @@ from tests.pages.samples_voice import as_worker
 def stations() -> None:
     how = {"by": SYSTEM, "now": timezone.now()}
     here, there = (
-        keeping.open_station(
+        setup.open_station(
             facility=facility(name, Place.objects.get(path=f"BG/{code}/")),
             group=Group.objects.get(key=f"{code}:committee"),
             **how,

@@ -9,7 +9,7 @@ from typing import Any
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.sharing.actions import cataloguing, keeping, lending
+from mulin.apps.sharing.actions import cataloguing, lending, setup
 from mulin.apps.sharing.actions.cataloguing import Facts
 from mulin.apps.sharing.models import Copy, Station
 from mulin.core.access.actions import issue_card
@@ -87,6 +87,6 @@ def town() -> Town:
     team = found_group(key="YX:readers", kind="team", name="书屋小组", place=world.yx, by=SYSTEM, now=now)
     keeper = add_person(name="周守书", place=world.yx, birth_year=1955, by=SYSTEM, now=now)
     appoint(group=team, title="组长", person=keeper, starts_on=date(2020, 1, 1), by=SYSTEM, now=now)
-    city = keeping.open_station(facility=facility("桂花图书室", world.gh), group=world.committee, by=SYSTEM, now=now)
-    village = keeping.open_station(facility=facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now)
+    city = setup.open_station(facility=facility("桂花图书室", world.gh), group=world.committee, by=SYSTEM, now=now)
+    village = setup.open_station(facility=facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now)
     return Town(world, city, village, keeper, now)

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 from django.http import Http404
 
-from mulin.apps.sharing.actions import boxes, cataloguing, keeping, lapsing, lending, stocktaking, waiting
+from mulin.apps.sharing.actions import boxes, cataloguing, lapsing, lending, setup, stocktaking, waiting
 from mulin.apps.sharing.actions.cataloguing import Facts, Line
 from mulin.apps.sharing.models import Copy, Loan, Turn
 from mulin.apps.sharing.queries import fairness, stations, stock
@@ -72,7 +72,7 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
 
     def rule(days: int, starts_on: date = today, **more: object) -> None:
         figures = {"most": 2, "renewals": 0, "least_age": 0, "source": f"定了{days}"}
-        keeping.set_rule(station=town.city, kind="book", days=days, starts_on=starts_on, **figures, **more, **town.how)
+        setup.set_rule(station=town.city, kind="book", days=days, starts_on=starts_on, **figures, **more, **town.how)
 
     rule(3, item=atlas)
     rule(10, today + DAY)

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.nearby.actions import facilities
-from mulin.apps.sharing.actions import boxes, cataloguing, keeping, reserving, waiting
+from mulin.apps.sharing.actions import boxes, cataloguing, reserving, setup, waiting
 from mulin.apps.sharing.actions.cataloguing import Facts, Line
 from mulin.apps.sharing.actions.reserving import Wish
 from mulin.apps.sharing.models import Copy, Item, Kind, Loan, Station
@@ -74,7 +74,7 @@ class Lending:
                 facilities.add_facility(said=said, by=by, now=now)
             group = self._keepers(now) if code == "ZW" else self.stage.cast.groups[f"{code}:committee"]
             facility = Facility.objects.get(name=name)
-            self.stations[code] = keeping.open_station(facility=facility, group=group, by=by, now=now)
+            self.stations[code] = setup.open_station(facility=facility, group=group, by=by, now=now)
 
     def _keepers(self, now: datetime) -> Group:
         place, men = self.stage.ground.communities["ZW"], MEN[1950].split()

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective.actions.keeping import keeping
+from mulin.apps.collective.actions.transaction import keeping
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.core.gate import Viewer
 from mulin.core.places.normal import name_key

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective.actions.keeping import Held, keeping
+from mulin.apps.collective.actions.transaction import Held, keeping
 from mulin.apps.collective.models import OPENING, RENT, SHARED, Books, LocalRule
 from mulin.apps.collective.policies import VERB
 from mulin.apps.collective.rules import rent

@@ -11,7 +11,7 @@ from django.db.models import F
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import queries
-from mulin.apps.collective.actions.keeping import Held, keeping
+from mulin.apps.collective.actions.transaction import Held, keeping
 from mulin.apps.collective.models import RENT, Asset, Books, Contract, LocalRule
 from mulin.apps.collective.rules import law, rent
 from mulin.apps.collective.wording import day, yuan

@@ -8,7 +8,7 @@ from django.utils import translation
 
 from mulin.apps.collective import board, queries, wording
 from mulin.apps.collective.actions import payouts
-from mulin.apps.collective.actions.keeping import Held, keeping
+from mulin.apps.collective.actions.transaction import Held, keeping
 from mulin.apps.collective.models import Books, Contract, Payout, Stake
 from mulin.apps.collective.rules import law
 from mulin.core.events import ResolutionRevoked, ResolutionTookEffect

@@ -11,7 +11,7 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.collective.actions.keeping import Held, keeping
+from mulin.apps.collective.actions.transaction import Held, keeping
 from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.rules import law
 from mulin.apps.collective.rules.rent import DAY

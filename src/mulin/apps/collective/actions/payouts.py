@@ -9,7 +9,7 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective import board, queries
-from mulin.apps.collective.actions.keeping import Held, keeping
+from mulin.apps.collective.actions.transaction import Held, keeping
 from mulin.apps.collective.models import SHARED, Books, Payout, Portion
 from mulin.apps.collective.rules import sharing
 from mulin.apps.collective.wording import day, yuan

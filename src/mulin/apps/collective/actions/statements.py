@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.collective import board, queries
-from mulin.apps.collective.actions.keeping import Held, keeping
+from mulin.apps.collective.actions.transaction import Held, keeping
 from mulin.apps.collective.models import Books, LocalRule, Statement
 from mulin.apps.collective.rules import rent
 from mulin.core.gate import Viewer

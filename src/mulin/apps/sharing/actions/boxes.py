@@ -9,7 +9,7 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.keeping import acting, new_labels
+from mulin.apps.sharing.actions.setup import acting, new_labels
 from mulin.apps.sharing.actions.waiting import serve_all
 from mulin.apps.sharing.models import WAITING, Box, Copy, Kind, Loan, Station
 from mulin.apps.sharing.queries.catalogue import is_taken

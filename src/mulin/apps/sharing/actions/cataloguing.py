@@ -13,7 +13,7 @@ from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.keeping import acting, new_labels
+from mulin.apps.sharing.actions.setup import acting, new_labels
 from mulin.apps.sharing.actions.waiting import lock, serve, serve_all
 from mulin.apps.sharing.models import LIVE, Copy, Item, Kind, Loan, Station
 from mulin.apps.sharing.queries.catalogue import ITEM, text_of

@@ -10,7 +10,7 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions import notices
-from mulin.apps.sharing.actions.keeping import acting
+from mulin.apps.sharing.actions.setup import acting
 from mulin.apps.sharing.actions.waiting import close, lock, new_loan, serve, take
 from mulin.apps.sharing.models import LIVE, WAITING, Copy, Item, Kind, Loan, Station
 from mulin.apps.sharing.queries import loans

@@ -8,8 +8,8 @@ from datetime import datetime
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.keeping import acting
 from mulin.apps.sharing.actions.lending import take_back
+from mulin.apps.sharing.actions.setup import acting
 from mulin.apps.sharing.actions.waiting import serve_all
 from mulin.apps.sharing.models import Copy, Loan, Sighting, Station, Stocktake
 from mulin.apps.sharing.queries import scanning, stock

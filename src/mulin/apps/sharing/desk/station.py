@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing import paper
-from mulin.apps.sharing.actions import keeping
+from mulin.apps.sharing.actions import setup
 from mulin.apps.sharing.desk.line import reader_of
 from mulin.apps.sharing.forms import LabelsForm, RuleForm, StationForm
 from mulin.apps.sharing.models import Copy, Loan, Station
@@ -42,7 +42,7 @@ def open_station(request: Request) -> HttpResponse:
     form.offer("group", Group.objects.filter(near, ended_on=None).order_by("-place_path", "name"))
     if form.is_valid():
         with submit(form):
-            station = keeping.open_station(by=viewer, now=now, **form.cleaned_data)
+            station = setup.open_station(by=viewer, now=now, **form.cleaned_data)
             messages.success(request, _("可以登记书和东西了。在这个组织里任职的人，凭邻里卡就能办借还。"))
             return redirect("sharing:add", station.uuid)
     return render(request, "sharing/open.html", {"form": form}, status=status(request))
@@ -62,7 +62,7 @@ def rules(request: Request, uuid: UUID) -> HttpResponse:
             code = data.pop("barcode")
             items = {copy.item for copy in scanning.copies(code, station)}
             need(not code or len(items) == 1, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": code})
-            keeping.set_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
+            setup.set_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
             messages.success(request, _("记好了。"))
             return redirect("sharing:rules", uuid)
     context = {

@@ -11,7 +11,7 @@ from urllib.parse import quote
 
 from django.utils import timezone
 
-from mulin.apps.sharing.actions import keeping, waiting
+from mulin.apps.sharing.actions import setup, waiting
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.core.access.actions import issue_card, sign_in_by_card
 from mulin.core.csv_export import as_xlsx
@@ -53,7 +53,7 @@ def _street(residents: int) -> Station:
         by=SYSTEM,
         now=now,
     )
-    return keeping.open_station(facility=room, group=group, by=SYSTEM, now=now)
+    return setup.open_station(facility=room, group=group, by=SYSTEM, now=now)
 
 
 def _import(books: int) -> Iterator[Figure]:
