@@ -9,12 +9,13 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from django.test import Client
+from django.test import Client, RequestFactory
+from django.utils.functional import SimpleLazyObject
 from gunicorn.config import Config
 
 from mulin.portal import frame
 from mulin.project.log_format import JsonFormatter
-from mulin.project.logs import GunicornLogger
+from mulin.project.logs import GunicornLogger, kind_of
 
 CANARY = "王桂芳13800001234"
 
@@ -96,7 +97,8 @@ def test_one_line_for_a_request_and_nothing_of_what_was_sent(lines: Lines) -> No
     client.get(f"/{CANARY}/")
     client.get(f"/t/{CANARY}/")
     client.get("/static/css/mulin.css")
-    first, second, third, fourth = (line for line in lines.all() if line["logger"] == "mulin.request")
+    client.get("/robots.txt")
+    first, second, third, fourth, program = (line for line in lines.all() if line["logger"] == "mulin.request")
     assert CANARY not in lines.text
     assert "canary-cookie" not in lines.text
     assert (first["path"], first["route"], first["status"], first["viewer"]) == ("/", "home", 200, "passer-by")
@@ -105,6 +107,13 @@ def test_one_line_for_a_request_and_nothing_of_what_was_sent(lines: Lines) -> No
     assert (third["path"], third["route"], third["status"]) == ("", "", 404)
     assert (fourth["path"], fourth["route"], fourth["status"]) == ("", "voice:thread", 404)
     assert isinstance(first["ms"], int)
+    assert program["viewer"] == "passer-by"
+
+
+def test_the_log_does_not_find_out_who_asked(rf: RequestFactory) -> None:
+    request = rf.get("/")
+    request.viewer = SimpleLazyObject(lambda: pytest.fail("asked"))  # type: ignore[attr-defined]
+    assert kind_of(request) == ""
 
 
 @pytest.mark.django_db

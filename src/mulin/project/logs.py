@@ -15,7 +15,7 @@ from typing import Any
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
-from django.utils.functional import LazyObject, empty
+from django.utils.functional import LazyObject
 from gunicorn.glogging import Logger  # type: ignore[import-untyped]
 
 from mulin import canon
@@ -40,11 +40,12 @@ class GunicornLogger(Logger):  # type: ignore[misc]
         self.access_log.disabled = True
 
 
-def kind_of(viewer: Any) -> str:
+def kind_of(request: HttpRequest) -> str:
     """What kind of visitor it is, if anybody asked; nothing is asked of the database for this."""
-    if isinstance(viewer, LazyObject) and viewer._wrapped is empty:  # type: ignore[attr-defined]  # noqa: SLF001
+    lazy = isinstance(getattr(request, "viewer", None), LazyObject)
+    known: Viewer | None = getattr(request, "found_viewer" if lazy else "viewer", None)
+    if known is None:
         return ""
-    known: Viewer = viewer
     kinds = {"staff": known.grants, "unit": known.groups, "resident": known.person, "login": known.ref}
     return next((name for name, holds in kinds.items() if holds), "slip" if known.slips else "passer-by")
 
@@ -73,7 +74,7 @@ class RequestLogMiddleware:
                 "route": match.view_name or match.route if match else "",
                 "status": response.status_code,
                 "ms": round(1000 * (time.perf_counter() - began)),
-                "viewer": kind_of(getattr(request, "viewer", None)) if hasattr(request, "viewer") else "",
+                "viewer": kind_of(request),
             }
             if not (response.status_code < TROUBLE and request.path.startswith(settings.STATIC_URL)):
                 log.info("request", extra=about)

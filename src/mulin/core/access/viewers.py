@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import date
 from functools import lru_cache
-from typing import cast
 
 from django.contrib import auth
 from django.db.models import QuerySet
@@ -75,7 +74,13 @@ class ViewerMiddleware:
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         """Attach and pass on."""
-        request.viewer = cast("Viewer", SimpleLazyObject(lambda: _viewer(request)))  # type: ignore[attr-defined]
+
+        def find() -> Viewer:
+            viewer = _viewer(request)
+            request.found_viewer = viewer  # type: ignore[attr-defined]  # for the log, which must cause no query
+            return viewer
+
+        request.viewer = SimpleLazyObject(find)  # type: ignore[attr-defined]
         response = self.get_response(request)
         sessions.mark_seen(request, response)
         return response

@@ -130,7 +130,8 @@ def pressed(request: Request, form: Any, shown: Placing) -> bool:
             form.errors.pop("points", None)
             form.add_error("points", wrong)
         return False
-    form._errors, form.cleaned_data = {}, {}  # noqa: SLF001 - what is not sent yet is not wrong
+    form.errors.clear()  # what is not sent yet is not wrong
+    form.cleaned_data = {}
     if wrong and not shown.points:  # a door that was not found stays as it was typed
         form.add_error("points", wrong)
     else:
