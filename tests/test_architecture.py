@@ -254,6 +254,15 @@ def test_every_link_of_the_prose_leads_to_a_file(text: Path) -> None:
     assert not [target for target in links(text) if not (text.parent / target).exists()]
 
 
+def test_every_module_that_the_prose_names_is_there() -> None:
+    """A page may leave out the folders above: `rules/due.py`."""
+    files = [path.parts for top in ("src", "tests", "tools") for path in (ROOT / top).rglob("*.py")]
+    known = {"/".join(parts[start:]) for parts in files for start in range(len(parts))}
+    named = {name for page in prose() for name in re.findall(r"`(\w+/[\w/]+\.py)", page.read_text(encoding="utf-8"))}
+    assert len(named) > 100
+    assert not named - known
+
+
 def test_readme_names_both_languages_and_the_way_in() -> None:
     for page in ("README.md", "README.zh-CN.md"):
         found = set(links(ROOT / page))

@@ -71,7 +71,7 @@ def database(url: str) -> dict[str, Any]:
                 "init_command": "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA recursive_triggers=ON;"
                 "PRAGMA cache_size=-32000; PRAGMA temp_store=MEMORY; PRAGMA mmap_size=268435456;"
                 "PRAGMA journal_size_limit=67108864; PRAGMA secure_delete=ON;"
-                # not by commits in passing: see records.forgetting
+                # not by commits in passing: see records.vacuum
                 "PRAGMA wal_autocheckpoint=100000;",
             },
             # a file, not memory: live servers and threads of the tests share it

@@ -1,6 +1,6 @@
 """Opening hours: kept in the short form of OpenStreetMap, said in the visitor's language.
 
-`Mo-Fr 08:00-17:00; Sa 08:00-12:00; PH off` is kept; `places.hours_written` reads what people write.
+`Mo-Fr 08:00-17:00; Sa 08:00-12:00; PH off` is kept; `opening_hours_parser` reads what people write.
 """
 
 from __future__ import annotations

@@ -244,7 +244,7 @@ class Measured(models.Model):
 
 
 class Findable(models.Model):
-    """The searchable text of one object: its key is the kind's range plus the object's own (`finding.kinds`).
+    """The searchable text of one object: its key is the kind's range plus the object's own (`search.kinds`).
 
     `text` holds the normal form only where PostgreSQL cannot keep every position of the terms.
     """

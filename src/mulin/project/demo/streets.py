@@ -2,7 +2,7 @@
 
 Every community is a block with a pavement round it; blocks are joined by crossings, those on both sides of the canal
 only by four bridges, one of them an old stone bridge with steps. Compounds have walls: their lanes end at gates. What
-no map shows (gates, their hours, a path the farmers trod) comes as hand edits (`ways.toml`).
+no map shows (gates, their hours, a path the farmers trod) comes as hand edits (`circle.py`).
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ class Motion(models.Model):
     """Something moved on an agenda item; `amends` is set for a motion to change the text of another.
 
     The headcount and the verdict are those of the moment of the vote; whether what was learnt later (a leaving written
-    down elsewhere) still bears them is asked of the rules (`queries.room.questions`).
+    down elsewhere) still bears them is asked of the rules (`rules.counting.questioned`).
     """
 
     class State(models.TextChoices):
