@@ -12,6 +12,8 @@ from django.http import HttpRequest
 from mulin.core.records.attachments import BadFile
 from mulin.core.refusals import Attempt, attempt
 
+WRONG = 422  # the status of a page that shows a form with its errors
+
 
 @contextmanager
 def submit(form: BaseForm, field: str | None = None, *, files: str = "") -> Iterator[Attempt]:
@@ -42,4 +44,4 @@ def press(request: HttpRequest, level: int = messages.ERROR) -> Iterator[None]:
 
 def status(request: HttpRequest) -> int:
     """The status of a page with a form. A successful POST redirects, so one that renders the form has failed."""
-    return 422 if request.method == "POST" else 200
+    return WRONG if request.method == "POST" else 200

@@ -19,9 +19,9 @@ from mulin.core.records import appraisal as appraisals
 from mulin.core.records import provisions, retention
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Appraisal
-from mulin.core.submit import press, status, submit
+from mulin.core.submit import WRONG, press, status, submit
 
-FIRST, LISTS, WRONG = 50, 50, 422
+FIRST, LISTS = 50, 50
 
 
 class ReasonForm(forms.Form):

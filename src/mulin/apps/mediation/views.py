@@ -22,13 +22,13 @@ from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries.identity import unregistered
-from mulin.core.meetings.views.asked import ROWS, WRONG, done, kept
+from mulin.core.meetings.views.asked import ROWS, done, kept
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
 from mulin.core.places.queries import places_for
 from mulin.core.records.days import local_day
-from mulin.core.submit import status, submit
+from mulin.core.submit import WRONG, status, submit
 
 
 class Step(NamedTuple):

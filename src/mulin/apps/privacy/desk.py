@@ -21,7 +21,7 @@ from mulin.apps.privacy.owed import audit_year
 from mulin.apps.privacy.policies import VERB
 from mulin.core import gate
 from mulin.core.pages import Request, page
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
 ROWS = 20
 
@@ -42,7 +42,7 @@ def overview(request: Request) -> HttpResponse:
         "page": Paginator(rows, ROWS).get_page(request.GET.get("page")),
         "provisions": rules.SHEETS,
     }
-    return render(request, "privacy/desk.html", context, status=422 if form.errors else 200)
+    return render(request, "privacy/desk.html", context, status=status(request))
 
 
 @page(verb=VERB, post=True)
@@ -63,7 +63,7 @@ def new(request: Request, kind: str) -> HttpResponse:
             row = actions.fill(kind=kind, answers=answers, by=request.viewer, now=timezone.now(), **data)
             return redirect("data_protection:sheet", row.uuid)
     context = {"form": form, "title": Kind(kind).label, "facts": queries.facts(kind, initial["year"])}
-    return render(request, "privacy/new.html", context, status=422 if form.errors else 200)
+    return render(request, "privacy/new.html", context, status=status(request))
 
 
 @page(verb=VERB, post=True)
@@ -80,7 +80,7 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
             return redirect("data_protection:sheet", uuid)
     decides = row.approved is None and request.viewer.ref not in {row.made_by, *row.staff.split()}
     context = {"row": row, "sections": queries.sections(row), "form": form, "acts": filing or decides}
-    return render(request, "privacy/sheet.html", context, status=422 if form.errors else 200)
+    return render(request, "privacy/sheet.html", context, status=status(request))
 
 
 @page(verb=VERB)

@@ -21,7 +21,7 @@ from mulin.core.access.actions import look
 from mulin.core.access.naming import names_for_her
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
 ROWS = 25
 
@@ -41,7 +41,7 @@ def new(request: Request) -> HttpResponse:
         row = actions.note(by=viewer, now=timezone.now(), **form.cleaned_data)
         return redirect("reporting:report", row.uuid)
     context = {"form": form, "provisions": PROVISIONS, "rows": _rows(viewer).filter(noted_by=viewer.ref)[:ROWS]}
-    return render(request, "reporting/new.html", context, status=422 if form.errors else 200)
+    return render(request, "reporting/new.html", context, status=status(request))
 
 
 @page(verb=WORK)
@@ -75,4 +75,4 @@ def report(request: Request, uuid: UUID) -> HttpResponse:
         "closed_by": who.get(row.closed_by, ""),
     }
     with look(subjects=[row.uuid], field="care", purpose="强制报告", by=viewer, now=now):
-        return render(request, "reporting/report.html", context, status=422 if form.errors else 200)
+        return render(request, "reporting/report.html", context, status=status(request))

@@ -43,10 +43,9 @@ from mulin.core.places.queries import (
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Changed, need
 from mulin.core.saving import saved
-from mulin.core.submit import press, rebase, status, submit
+from mulin.core.submit import WRONG, press, rebase, status, submit
 
 ROWS = 25
-WRONG = 422
 
 
 @page(verb="people.read")

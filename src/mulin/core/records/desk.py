@@ -16,9 +16,9 @@ from mulin.core.pages import Request, page
 from mulin.core.records import provisions, retention
 from mulin.core.records.days import local_day
 from mulin.core.records.models import RetentionRule
-from mulin.core.submit import submit
+from mulin.core.submit import WRONG, submit
 
-ROWS, WRONG = 25, 422
+ROWS = 25
 
 
 class RuleForm(forms.Form):

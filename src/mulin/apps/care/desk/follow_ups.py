@@ -22,9 +22,7 @@ from mulin.core.access.person_lookup import named
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.refusals import Refusal
-from mulin.core.submit import status, submit
-
-WRONG = 422
+from mulin.core.submit import WRONG, status, submit
 
 
 def _do(what: str, row: FollowUp, form: ResultForm, left: LeftForm, by: Viewer) -> bool:

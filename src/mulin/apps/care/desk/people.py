@@ -28,9 +28,9 @@ from mulin.core.pages import Request, page
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import allows
 from mulin.core.records.days import local_day
-from mulin.core.submit import press, submit
+from mulin.core.submit import WRONG, press, submit
 
-VERB, WRONG = needing.VERB, 422
+VERB = needing.VERB
 
 
 def _get(request: Request, uuid: UUID) -> tuple[Viewer, Person]:

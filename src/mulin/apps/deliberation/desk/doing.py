@@ -15,9 +15,8 @@ from django.utils import timezone
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
-from mulin.core.meetings.views.asked import WRONG
 from mulin.core.pages import Request
-from mulin.core.submit import submit
+from mulin.core.submit import WRONG, submit
 
 Thing = TypeVar("Thing")
 Data = dict[str, Any]

@@ -30,8 +30,8 @@ from mulin.core.offline import Shell
 from mulin.core.pages import Request, page
 from mulin.core.records.models import Entry, Thread
 from mulin.core.refusals import Refusal
+from mulin.core.submit import WRONG
 
-WRONG = 422
 SHELL = Shell(
     "room",
     "deliberation:room_shell",

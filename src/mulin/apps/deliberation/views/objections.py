@@ -17,9 +17,10 @@ from mulin.apps.deliberation.models import ResolutionObjection
 from mulin.apps.deliberation.views.resolutions import resolution_of
 from mulin.core.access import limits, person_lookup
 from mulin.core.language import short_day
-from mulin.core.meetings.views.asked import WRONG, done
+from mulin.core.meetings.views.asked import done
 from mulin.core.pages import Request, page
 from mulin.core.refusals import Refusal
+from mulin.core.submit import WRONG
 
 A_DAY = 30  # from one sender; the Wi-Fi of a hall gives many neighbours one address
 

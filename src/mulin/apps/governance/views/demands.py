@@ -26,13 +26,12 @@ from mulin.core.meetings.actions.eligibility import AgeUnclear
 from mulin.core.meetings.queries.identity import name_and_door
 from mulin.core.meetings.queries.procedures import procedure_on
 from mulin.core.meetings.rules.wording import figures
-from mulin.core.meetings.views.asked import WRONG
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal, need
-from mulin.core.submit import status, submit
+from mulin.core.submit import WRONG, status, submit
 
 FORMS = {
     "sign": SignForm,

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.actions.siting import VERB
 from mulin.apps.nearby.desk.facilities import pressed
-from mulin.apps.nearby.desk.siting import WRONG, onward, whole_map
+from mulin.apps.nearby.desk.siting import onward, whole_map
 from mulin.apps.nearby.forms.siting import CentreForm, TakeForm
 from mulin.apps.nearby.rules import wishes
 from mulin.apps.nearby.rules.rooms import ROOMS
@@ -22,7 +22,7 @@ from mulin.core.pages import Request, page
 from mulin.core.places.queries import places_for
 from mulin.core.places.walking import ground
 from mulin.core.refusals import need
-from mulin.core.submit import submit
+from mulin.core.submit import WRONG, submit
 
 
 def _taken(taking: TakeForm, viewer: Viewer) -> tuple[dict[str, Any], list[str]]:

@@ -31,9 +31,9 @@ from mulin.core.places.walking import Ground, ground, on
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
 from mulin.core.saving import saved
-from mulin.core.submit import submit
+from mulin.core.submit import WRONG, submit
 
-ROWS, WRONG = 25, 422
+ROWS = 25
 
 
 def needs() -> list[tuple[str, str]]:

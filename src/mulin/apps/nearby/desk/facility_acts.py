@@ -20,9 +20,8 @@ from mulin.apps.nearby.models import Errand, Picture
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Facility
-from mulin.core.submit import press
+from mulin.core.submit import WRONG, press
 
-WRONG = 422
 Act = Callable[[Viewer, datetime], object]
 
 

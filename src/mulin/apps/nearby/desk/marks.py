@@ -26,9 +26,9 @@ from mulin.core.places.opening_hours_parser import kept
 from mulin.core.places.queries import communities_for, community_title
 from mulin.core.places.walking import ground, on
 from mulin.core.records.days import local_day
-from mulin.core.submit import submit
+from mulin.core.submit import WRONG, submit
 
-ROWS, WRONG = 25, 422
+ROWS = 25
 WANTS = {EditKind.GATE.value: "hours", EditKind.PATH.value: "steps"}  # fields that only one kind has
 
 

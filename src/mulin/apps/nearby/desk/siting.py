@@ -35,9 +35,9 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import places_for, point_of_door
 from mulin.core.places.walking import Ground, ground
 from mulin.core.refusals import attempt
-from mulin.core.submit import press, submit
+from mulin.core.submit import WRONG, press, submit
 
-ROWS, WRONG, WIDE, MEETINGS = 20, 422, 1500, 20
+ROWS, WIDE, MEETINGS = 20, 1500, 20
 
 
 @page(verb=VERB)

@@ -21,10 +21,9 @@ from mulin.core.pdf_response import as_pdf, not_printed
 from mulin.core.places.models import Place
 from mulin.core.places.queries import communities_for
 from mulin.core.refusals import Refusal
-from mulin.core.submit import submit
+from mulin.core.submit import WRONG, submit
 from mulin.engines import identity, typeset
 
-WRONG = 422
 CHOICES = ("name", "name_en", "hue", "motif")
 
 

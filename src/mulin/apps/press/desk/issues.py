@@ -28,9 +28,9 @@ from mulin.core.pages import Request, page
 from mulin.core.places.queries import places_for
 from mulin.core.records import way_back
 from mulin.core.records.days import local_day
-from mulin.core.submit import press, rebase, status, submit
+from mulin.core.submit import WRONG, press, rebase, status, submit
 
-ROWS, WRONG = 20, 422
+ROWS = 20
 
 
 def _site(request: Request) -> str:

@@ -18,7 +18,7 @@ from mulin.apps.press.rules.permits import PROVISIONS
 from mulin.core import gate
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import places_for
-from mulin.core.submit import submit
+from mulin.core.submit import status, submit
 
 ROWS = 50
 
@@ -35,7 +35,7 @@ def permits(request: Request) -> HttpResponse:
             return redirect("press:permits")
     rows = gate.visible(Permit.objects.filter(retired_at=None).select_related("place"), viewer, "desk")
     context = {"form": form, "rows": rows.order_by("-ends_on", "-pk")[:ROWS], "provisions": PROVISIONS}
-    return render(request, "press/permits.html", context, status=422 if form.errors else 200)
+    return render(request, "press/permits.html", context, status=status(request))
 
 
 @page(verb=PUBLISH, get=False, post=True)

@@ -33,9 +33,9 @@ from mulin.core.people.which import MOST
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal, attempt
 from mulin.core.saving import saved
-from mulin.core.submit import status, submit
+from mulin.core.submit import WRONG, status, submit
 
-ROWS, WRONG = 20, 422
+ROWS = 20
 SWITCHES: dict[str, str | Promise] = {"freeze": gettext_lazy("暂停了。"), "thaw": gettext_lazy("又能用了。")}
 
 

@@ -21,8 +21,7 @@ from mulin.core import gate
 from mulin.core.pages import Request, page
 from mulin.core.people import proofs
 from mulin.core.records.days import local_day
-
-WRONG = 422
+from mulin.core.submit import WRONG
 
 
 @page(everybody=True)

@@ -49,7 +49,7 @@ def new(request: Request, number: str) -> HttpResponse:
             handles = gate.may(request.viewer, queries.HANDLE, row)
             return redirect("voice:petition_desk", number) if handles else redirect("voice:pile")
     context = {"voice": voice, "form": form, "provisions": rules.provisions()}
-    return render(request, "voice/petition_new.html", context, status=422 if form.errors else 200)
+    return render(request, "voice/petition_new.html", context, status=status(request))
 
 
 def _do(step: str, **given: Any) -> None:
@@ -103,4 +103,4 @@ def limits(request: Request) -> HttpResponse:
         "provisions": rules.provisions(),
         "local": PetitionRule.objects.order_by("-starts_on", "-pk")[:ROWS],
     }
-    return render(request, "voice/petition_rules.html", context, status=422 if form.errors else 200)
+    return render(request, "voice/petition_rules.html", context, status=status(request))

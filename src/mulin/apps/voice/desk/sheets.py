@@ -35,7 +35,7 @@ from mulin.core.records import qr_reading
 from mulin.core.records.days import local_day
 from mulin.core.records.numbering import parse
 from mulin.core.refusals import Refusal
-from mulin.core.submit import status
+from mulin.core.submit import status, submit
 from mulin.engines import typeset
 
 SHOWN = 20
@@ -73,14 +73,12 @@ def sheet_door(request: Request) -> HttpResponse:
     viewer = request.viewer
     form = CodeForm(request.POST or None, request.FILES or None)
     if request.method == "POST" and form.is_valid():
-        try:
+        with submit(form, "photo" if form.cleaned_data["photo"] else "code"):
             text = _code_in(form)
             for reader in _readers.values():
                 if (elsewhere := reader(request, text)) is not None:
                     return elsewhere
             return redirect("voice:sheet", code=queries.sheet_of(text, viewer).code)
-        except Refusal as no:
-            form.add_error("photo" if form.cleaned_data["photo"] else "code", str(no))
     typed = queries.latest(viewer)[:SHOWN]
     context = {
         "form": form,

@@ -31,9 +31,9 @@ from mulin.core.people.forms import AskCorrectionForm, AskForm, EraseForm, Refus
 from mulin.core.people.models import DataRequest, Person
 from mulin.core.records.days import local_day
 from mulin.core.saving import saved
-from mulin.core.submit import press, status, submit
+from mulin.core.submit import WRONG, press, status, submit
 
-ROWS, WRONG = 25, 422
+ROWS = 25
 PRINTING = timedelta(hours=2)  # so long the worker who handed out a copy may print it
 Kind, State = DataRequest.Kind, DataRequest.State
 

@@ -18,7 +18,6 @@ from mulin.core.places.queries import communities
 from mulin.core.submit import submit
 
 ROWS = 25
-WRONG = 422
 
 
 def kept(request: Request, number: str) -> Meeting:

@@ -26,7 +26,7 @@ from mulin.core.meetings.rules.limits import notice_binds
 from mulin.core.meetings.rules.validity import late_notice, notice_words
 from mulin.core.meetings.rules.wording import figures, in_short
 from mulin.core.meetings.table import meeting_table
-from mulin.core.meetings.views.asked import ROWS, WRONG, done, kept, near, own_community
+from mulin.core.meetings.views.asked import ROWS, done, kept, near, own_community
 from mulin.core.pages import Request, page
 from mulin.core.places import bookings
 from mulin.core.places.models import Kind, Place
@@ -34,7 +34,7 @@ from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Changed, need
 from mulin.core.saving import saved
-from mulin.core.submit import rebase, status, submit
+from mulin.core.submit import WRONG, rebase, status, submit
 
 
 @page(verb="meeting.call")
