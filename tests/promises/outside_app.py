@@ -80,6 +80,38 @@ class Gardens(AppConfig):
         )
         events.subscribe(events.FileRemoved, heard.append)
         jobs.register(NAME, lambda work: work.tell(plots=plots.count()), title=TITLE)
+        join_at_later_points()
+
+
+def join_at_later_points():
+    """The points that were added after 0.1.0."""
+    from mulin.core import priorities
+    from mulin.core.people import proofs, taking_part
+    from mulin.core.places import bookings
+    from mulin.core.records import definitions
+
+    words = dict.fromkeys(("title", "sentence", "of", "nobody", "how"), TITLE)
+    bookings.register(NAME, lambda rooms, first, last: [bookings.Booking(one, first, last, NAME) for one in rooms])
+    proofs.register(NAME, lambda proof: 45)
+    definitions.register(definitions.Definition(key=NAME, heading="care", count=lambda span: [], **words))
+    taking_part.register(NAME, lambda span: heard.append(span) or [])
+    priorities.register(NAME, lambda number, viewer: [priorities.Priorities(TITLE, [], [])])
+
+
+def walk_later_points(thread, now):
+    from mulin.core import gate, priorities
+    from mulin.core.people import proofs
+    from mulin.core.people.models import Proof
+    from mulin.core.places import bookings
+    from mulin.core.records import definitions
+
+    assert NAME in [one.what for one in bookings.taken([1], now, now)[1]]
+    assert proofs.minutes_today(Proof(thread=thread)) == 45
+    figures, span = {one.key: one for one in definitions.holding(now.date())}, definitions.Span(now.date(), now.date())
+    assert figures[NAME].title == TITLE
+    figures["took-part"].count(span)
+    assert heard[-1] is span
+    assert TITLE in [one.title for one in priorities.published(thread.number, gate.SYSTEM)]
 
 
 def walk():
@@ -122,6 +154,7 @@ def walk():
     ports.port("sms").send(to="00000000001", text=TITLE, key="1")
     assert heard == [event, TITLE]
     assert retention.step(retention.find(NAME), now=now) == 1
+    walk_later_points(thread, now)
 
 
 if __name__ == "__main__":
