@@ -1,1 +1,1 @@
-"""The practices. Each app is one folder with the same file names; none imports another: they meet in core's events."""
+"""One Django app for each feature. They share core's events; only surveys, diary and reports import `voice`."""

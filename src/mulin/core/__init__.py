@@ -1,4 +1,4 @@
-"""The nouns every app shares: meetings ▸ access ▸ groups ▸ people ▸ places ▸ records ▸ gate, and events beside them.
+"""Models and tools that the apps share; ARCHITECTURE.md gives their import order.
 
 Each may use only what stands to its right; nothing here knows an app.
 """

@@ -1,4 +1,4 @@
-"""What happened, told across apps: frozen dataclasses in the past tense with plain values.
+"""The events that apps publish and subscribe to: frozen dataclasses in the past tense with plain values.
 
 Handlers run in the publisher's transaction, in the order they subscribed; what one raises undoes the whole. An effect
 outside the database (mail, print, files) is a row of the job table, never done here. Subscribe in `AppConfig.ready`.

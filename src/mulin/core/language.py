@@ -1,4 +1,4 @@
-"""In which language the visitor reads: its days, and the English of names that were written down in Chinese."""
+"""The visitor's language: formats of days, and the English of names that were stored in Chinese."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reading the kept months: which of them make a figure, and which sums may be told."""
+"""Reading the stored monthly figures of the four distances, with small counts hidden."""
 
 from __future__ import annotations
 

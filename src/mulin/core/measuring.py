@@ -1,4 +1,4 @@
-"""Counting a month, keeping its sums with their digest in the register, and counting it again.
+"""Counting and storing the monthly figures of the four distances, with their digest in the register.
 
 Kept rows never change. When a later count differs, its rows are added as the next `turn`, and both are shown.
 """

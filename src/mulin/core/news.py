@@ -1,4 +1,4 @@
-"""What there is to tell in the newspaper: each app offers pieces for a place and a time, written for neighbours.
+"""The registry of newspaper stories: each app offers pieces for a place and a time.
 
 The press gathers them and reads nobody's tables. A piece is written anew each time it is asked for: its figures are of
 that moment, and say so. Only what everybody may read goes into one.

@@ -1,4 +1,4 @@
-"""Pages that open without a connection: a service worker keeps their shell, the same for everybody, nothing of anybody.
+"""Pages that open without a connection: a service worker caches their shell, which holds no personal data.
 
 What was written there lies on the device until it was sent (`portal/static/js/kept.js`).
 """

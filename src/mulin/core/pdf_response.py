@@ -1,4 +1,4 @@
-"""Paper as the answer to a request: a PDF, or a sentence where this machine cannot make one."""
+"""An HTTP response with a PDF, or with an explanation where this machine cannot make one."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How an action says no: a plain sentence for whoever tried, which can be shown as it is."""
+"""`Refusal`, the exception with which an action declines; its message can be shown to the user."""
 
 from __future__ import annotations
 

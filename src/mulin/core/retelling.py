@@ -1,4 +1,4 @@
-"""Titles and phrases that Mulin itself wrote down in Chinese, in the visitor's language.
+"""Translating titles and phrases that Mulin itself stored in Chinese.
 
 They stand in the register and on paper, so they are stored in Chinese alone. A page recognises them by their form;
 what people typed into their blanks stays as it is.

@@ -1,4 +1,4 @@
-"""A list of the desk as a file for Excel and WPS: all its rows, as the page filters them, with Chinese heads.
+"""Downloading a staff list as a spreadsheet: all its rows, as the page filters them, with Chinese heads.
 
 The heads are those by which the importer of the same kind of list knows its columns: a saved list comes in again.
 """

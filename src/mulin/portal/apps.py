@@ -1,4 +1,4 @@
-"""Place of the portal in Django."""
+"""The `AppConfig` of the portal."""
 
 from django.apps import AppConfig
 

@@ -1,4 +1,4 @@
-"""日历: what happens when, of the whole street or of one community: on a page, and for everybody's own calendar.
+"""日历: the calendar of the sub-district or of one community, as a page and as iCalendar.
 
 It stands in the portal because it asks several apps: meetings, elections, activities, the last days of surveys, and
 days off.

@@ -1,4 +1,4 @@
-"""What programs ask first: which pages there are, which to leave alone, and what is new.
+"""robots.txt, the sitemap and feeds for crawlers.
 
 A matter is told to no search engine: whoever spoke may take her words back, and a copy elsewhere would keep them.
 """

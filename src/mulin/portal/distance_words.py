@@ -1,4 +1,4 @@
-"""The kept figures in sentences, the same for the page, the wall and the newspaper."""
+"""The figures of the four distances as sentences, for the page, the wall and the newspaper."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Paper first: for everything a resident can do on a phone, where a worker does it for her and which form says it.
+"""For everything a resident can do on a phone, the staff page and the paper form that do the same.
 
 A test walks every address a resident can send something to and fails for one that stands neither here nor among what is
 only done by oneself.

@@ -1,4 +1,4 @@
-"""What stands round every page: where we are, the duty telephone, the tabs, the way to larger text."""
+"""The context of every page's frame: the place, the duty telephone, the tabs, the text size."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""单位和组织: who can be asked, whom to ring, who signs in for it, and what lies on its table."""
+"""单位和组织: staff pages of units and other groups, with their telephones, logins and open matters."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A page that did not change is not built again, nor sent again to whoever still has it.
+"""Caching whole public pages, and answering 304 to a browser that has the current one.
 
 What was built stands for at most a minute, and only until somebody writes in the register: what was taken back is gone
 at once.

@@ -1,4 +1,4 @@
-"""What came of a year's meetings, community by community; every figure leads to its rows.
+"""The yearly report on meetings by community; every figure leads to its rows.
 
 It stands in the portal because it asks meetings what was taken up and matters what became of it.
 """

@@ -1,4 +1,4 @@
-"""Addresses of the portal."""
+"""URLs of the portal."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mistakes in plain words: what a neighbour would say instead of "this field is required"."""
+"""Plain wording for Django's form errors, such as "this field is required"."""
 
 from __future__ import annotations
 

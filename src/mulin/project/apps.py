@@ -1,4 +1,4 @@
-"""The project's place in Django: its commands and templates of the demo."""
+"""The `AppConfig` of the project, for its commands and the demo's templates."""
 
 from django.apps import AppConfig
 from django.db.models.signals import pre_migrate

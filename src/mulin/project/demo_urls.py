@@ -1,4 +1,4 @@
-"""Addresses of the demo; outside the demo all of them answer 404."""
+"""URLs of the demo; outside the demo all of them answer 404."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is done once a night, each as a job with the day's key: asked twice it is still one."""
+"""Queueing the nightly jobs, each with the day as its key so that it runs once."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Django made ready for a command; what stands in the way is said in a sentence, never as a traceback."""
+"""Setting Django up for a command; a failure is reported in a sentence, not as a traceback."""
 
 from __future__ import annotations
 

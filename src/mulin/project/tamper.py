@@ -1,4 +1,4 @@
-"""Tampering as the administrator would, on a scratch copy: what the printed code of a day is good for.
+"""Tampering with a scratch copy of the register, to show that the printed daily code detects it.
 
 The register is copied into a database in memory. There one word is changed, first clumsily (the hashes are left as they
 are), then cleverly (every hash behind it is computed anew). The same computation as `mulin verify` then goes through

@@ -1,4 +1,4 @@
-"""What has to happen by the clock alone: run every minute, safe to run twice, safe after a night switched off."""
+"""The changes that depend only on time: run every minute, safe to run twice or after a night switched off."""
 
 from __future__ import annotations
 

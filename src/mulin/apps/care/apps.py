@@ -1,4 +1,4 @@
-"""Place of `care` in Django."""
+"""The `AppConfig` of `care`."""
 
 from django.apps import AppConfig
 

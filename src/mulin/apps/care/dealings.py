@@ -1,4 +1,4 @@
-"""The visits between somebody and whoever helps her."""
+"""Visits, as lines of a resident's history at the counter."""
 
 from __future__ import annotations
 

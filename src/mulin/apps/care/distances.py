@@ -1,4 +1,4 @@
-"""弱势关爱 and 组织渗透, as they stood at the end of a month."""
+"""The figures 弱势关爱 (care) and 组织渗透 (contact) of the four distances, counted for the end of a month."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the register says of help in a community: figures of ten households and more, never who."""
+"""Register entries of care as sentences: only figures of ten households and more, never names."""
 
 from __future__ import annotations
 

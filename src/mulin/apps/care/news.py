@@ -1,4 +1,4 @@
-"""What paired help has to tell in the newspaper: in sums only, for whoever is helped stays unnamed."""
+"""Newspaper stories about paired help: sums only, no names."""
 
 from __future__ import annotations
 

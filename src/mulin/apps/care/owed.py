@@ -1,4 +1,4 @@
-"""What those who arrange help have to do by a day. The lines name workers and helpers, never who needs help."""
+"""Tasks of those who arrange help. They name workers and helpers, never who needs help."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who sees what of helping: those who arrange it there, those it is about, and a helper only while the pair lasts."""
+"""Permissions of care: workers of the place, the people concerned, and a helper while the pair lasts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How long care keeps what is over."""
+"""Retention periods of care."""
 
 from __future__ import annotations
 

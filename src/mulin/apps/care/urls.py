@@ -1,4 +1,4 @@
-"""Addresses of `care`."""
+"""URLs of `care`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Place of `collective` in Django."""
+"""The `AppConfig` of `collective`."""
 
 from __future__ import annotations
 

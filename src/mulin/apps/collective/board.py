@@ -1,4 +1,4 @@
-"""What the village's board says, as plain values: shown live, or frozen into a statement. All of it is public."""
+"""The content of the public board as plain values: shown live, or frozen into a statement."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the keeper of the books types."""
+"""Forms for the keeper of the books."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What waits for the keeper of the books, on the desk's page Today."""
+"""Tasks of the keeper of the books."""
 
 from __future__ import annotations
 

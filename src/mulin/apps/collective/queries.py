@@ -1,4 +1,4 @@
-"""Asking about rent, stakes and lines of money."""
+"""Queries of rent, stakes and lines of money."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of collective assets."""
+"""URLs of collective assets."""
 
 from __future__ import annotations
 

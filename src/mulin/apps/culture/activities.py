@@ -1,4 +1,4 @@
-"""Everything by which activities join core."""
+"""Registers activities with core."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Place of `culture` in Django."""
+"""The `AppConfig` of `culture`."""
 
 from __future__ import annotations
 

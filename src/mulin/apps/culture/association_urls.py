@@ -1,4 +1,4 @@
-"""Addresses of associations."""
+"""URLs of associations."""
 
 from __future__ import annotations
 

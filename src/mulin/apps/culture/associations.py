@@ -1,4 +1,4 @@
-"""How associations join the rest: the gate, the register's sentences, `mulin verify`, Today, and erasure."""
+"""Registers associations with core: permissions, entry texts, `mulin verify`, tasks and erasure."""
 
 from __future__ import annotations
 

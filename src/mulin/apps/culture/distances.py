@@ -1,4 +1,4 @@
-"""文化惠民: whether something was on nearby, who came, and who got a place."""
+"""The figures 文化惠民 (culture) of the four distances: activities nearby, attendance, and places given."""
 
 from __future__ import annotations
 

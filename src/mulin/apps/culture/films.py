@@ -1,4 +1,4 @@
-"""Where recordings lie. Mulin keeps them with its other files; the proxy gets copies of the published ones.
+"""Storage of recordings, and the copies of published ones that the proxy serves.
 
 The proxy cannot read Mulin's home, and must not: the folder `MULIN_FILMS` holds nothing but what everybody may see.
 """

@@ -1,4 +1,4 @@
-"""Addresses of the classroom in the air."""
+"""URLs of lessons (空中课堂)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How lessons join the rest: the gate, the register's sentences, `mulin verify`, Today, merging and erasure."""
+"""Registers lessons with core: permissions, entry texts, `mulin verify`, tasks, merging and erasure."""
 
 from __future__ import annotations
 

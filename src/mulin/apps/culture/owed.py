@@ -1,4 +1,4 @@
-"""What activities ask of the workers of their place."""
+"""Tasks that activities give to the workers of their place."""
 
 from __future__ import annotations
 

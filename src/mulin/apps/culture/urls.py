@@ -1,4 +1,4 @@
-"""Addresses of `culture`."""
+"""URLs of `culture`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Place of `deliberation` in Django."""
+"""The `AppConfig` of `deliberation`."""
 
 from django.apps import AppConfig
 

@@ -1,4 +1,4 @@
-"""The meetings somebody came to."""
+"""Meetings attended, as lines of a resident's history at the counter."""
 
 from __future__ import annotations
 

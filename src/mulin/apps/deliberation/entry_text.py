@@ -1,4 +1,4 @@
-"""What the register says of a room and of a resolution, in a neighbour's words."""
+"""The register entries of a room and of a resolution, as sentences."""
 
 from __future__ import annotations
 

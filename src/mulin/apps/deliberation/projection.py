@@ -1,4 +1,4 @@
-"""The rows of a room as its entries say them, and where they do not agree."""
+"""Projects the entries of a meeting room into its rows, and finds where they differ."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of deliberation."""
+"""URLs of deliberation."""
 
 from __future__ import annotations
 

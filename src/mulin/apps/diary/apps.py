@@ -1,4 +1,4 @@
-"""Place of `diary` in Django."""
+"""The `AppConfig` of `diary`."""
 
 from django.apps import AppConfig
 

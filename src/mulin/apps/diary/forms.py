@@ -1,4 +1,4 @@
-"""What is typed in the diary."""
+"""Forms of the diary."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a diary is found by: each writer searches her own."""
+"""The diary in the search index: each writer searches only her own."""
 
 from __future__ import annotations
 

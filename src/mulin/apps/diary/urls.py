@@ -1,4 +1,4 @@
-"""Addresses of the diary, all below one: that is what its service worker may keep."""
+"""URLs of the diary, all below one prefix, which is the scope of its service worker."""
 
 from django.urls import path
 

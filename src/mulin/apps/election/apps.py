@@ -1,4 +1,4 @@
-"""Place of `election` in Django."""
+"""The `AppConfig` of `election`."""
 
 from __future__ import annotations
 

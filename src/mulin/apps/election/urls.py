@@ -1,4 +1,4 @@
-"""Addresses of elections."""
+"""URLs of elections."""
 
 from __future__ import annotations
 

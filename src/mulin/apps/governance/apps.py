@@ -1,4 +1,4 @@
-"""Place of `governance` in Django."""
+"""The `AppConfig` of `governance`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed to demand a meeting, record a mandate, classify an item and count an appraisal."""
+"""Forms to demand a meeting, record a mandate, classify an item and count an appraisal."""
 
 from __future__ import annotations
 

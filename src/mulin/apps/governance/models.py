@@ -1,4 +1,4 @@
-"""Tables of self-government. Each step writes the row's `facts` into the register, where `checks` compares them."""
+"""Models of self-government. Each step writes the row's `facts` into the register, where `checks` compares them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of self-government."""
+"""URLs of self-government."""
 
 from __future__ import annotations
 

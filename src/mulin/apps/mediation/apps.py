@@ -1,4 +1,4 @@
-"""Place of `mediation` in Django."""
+"""The `AppConfig` of `mediation`."""
 
 from __future__ import annotations
 

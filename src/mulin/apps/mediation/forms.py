@@ -1,4 +1,4 @@
-"""What is typed in a mediation. The fields of a step are the arguments of its action."""
+"""Forms of mediation. The fields of a step are the arguments of its action."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The next step of every running mediation."""
+"""Tasks of mediation: the next step of every running case."""
 
 from __future__ import annotations
 

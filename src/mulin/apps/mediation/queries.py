@@ -1,4 +1,4 @@
-"""Reading a file."""
+"""Queries of a mediation file."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of mediation."""
+"""URLs of mediation."""
 
 from __future__ import annotations
 

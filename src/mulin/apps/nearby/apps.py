@@ -1,4 +1,4 @@
-"""Place of `nearby` in Django."""
+"""The `AppConfig` of `nearby`."""
 
 from django.apps import AppConfig
 

@@ -1,4 +1,4 @@
-"""What the register says of a community's circle, in a neighbour's words."""
+"""Register entries about facilities and ways, as sentences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the circle holds about somebody: that she comes to the neighbours' houses, under her telephone number."""
+"""Personal data of `nearby`: the telephone number of somebody who offers a home service."""
 
 from __future__ import annotations
 

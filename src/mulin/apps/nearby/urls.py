@@ -1,4 +1,4 @@
-"""Addresses of `nearby`."""
+"""URLs of `nearby`."""
 
 from __future__ import annotations
 

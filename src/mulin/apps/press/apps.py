@@ -1,4 +1,4 @@
-"""Place of `press` in Django."""
+"""The `AppConfig` of `press`."""
 
 from django.apps import AppConfig
 

@@ -1,4 +1,4 @@
-"""Addresses of articles."""
+"""URLs of articles."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the register says of an article, in a neighbour's words."""
+"""The register entries of an article, as sentences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How the faces and signs of communities join the rest: who sees them, what the register says, what is checked."""
+"""Registers the logos and signs of communities with core: permissions, entry texts and checks."""
 
 from __future__ import annotations
 

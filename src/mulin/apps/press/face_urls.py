@@ -1,4 +1,4 @@
-"""Addresses of how a community looks, and of its signs."""
+"""URLs of a community's logo and colours, and of its signs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of the newspaper."""
+"""URLs of the newspaper."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A way of working as a sheet to hang up or to hand over."""
+"""A method (工作法) as a PDF."""
 
 from __future__ import annotations
 

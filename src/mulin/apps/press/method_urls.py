@@ -1,4 +1,4 @@
-"""Addresses of 工作法."""
+"""URLs of 工作法."""
 
 from __future__ import annotations
 

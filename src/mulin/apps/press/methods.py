@@ -1,4 +1,4 @@
-"""What the rest of Mulin is told of 工作法: who sees a card, what the register says of it, what is checked."""
+"""Registers methods (工作法) with core: permissions, entry texts and checks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What articles are found by: every word of what is published, marked with its community."""
+"""Published articles in the search index, marked with their community."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Place of `privacy` in Django."""
+"""The `AppConfig` of `privacy`."""
 
 from django.apps import AppConfig
 

@@ -1,4 +1,4 @@
-"""What is typed about the controller and on sheets."""
+"""Forms for the data controller and for assessment sheets."""
 
 from __future__ import annotations
 

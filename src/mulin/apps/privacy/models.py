@@ -1,4 +1,4 @@
-"""Who answers for personal data, and the sheets that show it was looked after."""
+"""Models of the data controller, and of the sheets that record assessments and audits."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of `privacy`. The notice itself is named `privacy` in the project's URL map."""
+"""URLs of `privacy`. The notice itself is named `privacy` in the project's URL map."""
 
 from django.urls import path
 

@@ -1,4 +1,4 @@
-"""Noting what must be reported, and that it was.
+"""Recording a case for a mandatory report, and that it was reported.
 
 No register entry is written: the register is public and would show who reported. A closed row is never changed.
 Each action raises `Http404` for somebody who may not do it and `Refusal` with the cause otherwise.

@@ -1,4 +1,4 @@
-"""Place of `reporting` in Django."""
+"""The `AppConfig` of `reporting`."""
 
 from django.apps import AppConfig
 

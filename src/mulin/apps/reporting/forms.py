@@ -1,4 +1,4 @@
-"""What is typed about a mandatory report."""
+"""Forms of mandatory reports."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What was noticed and not reported yet is due the same day."""
+"""The task of making a mandatory report, due the day the case was noted."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""What is drawn from voices and matters for those above: briefs, the monthly report, hot topics, the office's page."""
+"""Reports drawn from voices and matters: briefs, the monthly report, hot topics, the office's overview."""

@@ -1,4 +1,4 @@
-"""Place of `reports` in Django."""
+"""The `AppConfig` of `reports`."""
 
 from django.apps import AppConfig
 

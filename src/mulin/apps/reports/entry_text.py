@@ -1,4 +1,4 @@
-"""What the register says of a brief, in a neighbour's words."""
+"""The register entries of a brief, as sentences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A brief as it is typed: what is asked of whom, and later what they answered."""
+"""Forms of briefs: the request, its addressee, and later the answer."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Place of `sharing` in Django."""
+"""The `AppConfig` of `sharing`."""
 
 from django.apps import AppConfig
 

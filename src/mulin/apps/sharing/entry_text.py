@@ -1,4 +1,4 @@
-"""What the register says of stations, in a neighbour's words. No loan stands in it."""
+"""The register entries of stations, as sentences. No loan stands in it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is scanned and typed at a station, and what a neighbour asks for."""
+"""Forms of lending: scans and entries at a station, and a resident's request."""
 
 from __future__ import annotations
 

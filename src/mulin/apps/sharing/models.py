@@ -1,4 +1,4 @@
-"""What is lent, where it lies, and who has it."""
+"""Models of lending: stations, items, copies and loans."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What waits at the stations of a worker's place. A task names the station, never a reader or a book."""
+"""Tasks of lending stations. A task names the station, never a reader or a book."""
 
 from __future__ import annotations
 

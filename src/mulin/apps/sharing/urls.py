@@ -1,4 +1,4 @@
-"""Addresses of `sharing`."""
+"""URLs of `sharing`."""
 
 from __future__ import annotations
 

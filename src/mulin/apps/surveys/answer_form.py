@@ -1,4 +1,4 @@
-"""A survey as it is filled in: at home with choices to press, at the desk with numbers typed."""
+"""The form for answering a survey: with choices at home, with typed numbers at the desk."""
 
 from __future__ import annotations
 

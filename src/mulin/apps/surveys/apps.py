@@ -1,4 +1,4 @@
-"""Place of `surveys` in Django."""
+"""The `AppConfig` of `surveys`."""
 
 from django.apps import AppConfig
 

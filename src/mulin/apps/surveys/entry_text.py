@@ -1,4 +1,4 @@
-"""What the register says of a survey, in a neighbour's words."""
+"""The register entries of a survey, as sentences."""
 
 from __future__ import annotations
 

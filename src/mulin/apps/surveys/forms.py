@@ -1,4 +1,4 @@
-"""A survey as it is prepared: its plan and its questions."""
+"""Forms for preparing a survey: its plan and its questions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of `surveys`."""
+"""URLs of `surveys`."""
 
 from django.urls import path
 

@@ -1,4 +1,4 @@
-"""Place of `timebank` in Django."""
+"""The `AppConfig` of `timebank`."""
 
 from django.apps import AppConfig
 from django.db.models.signals import post_migrate

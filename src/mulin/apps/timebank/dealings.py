@@ -1,4 +1,4 @@
-"""The hours somebody gave to neighbours or was given."""
+"""Hours given and received, as lines of a resident's history at the counter."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Papers about many: the year on the notice board, the sheet of a team, a settlement between communities."""
+"""PDFs about many people: the year for the notice board, a team's sheet, a settlement between communities."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of `timebank`."""
+"""URLs of `timebank`."""
 
 from __future__ import annotations
 

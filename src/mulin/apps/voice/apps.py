@@ -1,4 +1,4 @@
-"""Place of `voice` in Django."""
+"""The `AppConfig` of `voice`."""
 
 from django.apps import AppConfig
 from django.db.models.signals import post_migrate

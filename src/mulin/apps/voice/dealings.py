@@ -1,4 +1,4 @@
-"""What somebody said and how it stands, for whoever lost her slip."""
+"""Voices and their state, as lines of a resident's history at the counter."""
 
 from __future__ import annotations
 

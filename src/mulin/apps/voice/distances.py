@@ -1,4 +1,4 @@
-"""民情沟通: whether who spoke was answered in time and called it solved, by the rounds that the rates count."""
+"""The figures 民情沟通 (voice) of the four distances: answered in time and called solved."""
 
 from __future__ import annotations
 

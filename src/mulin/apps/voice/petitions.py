@@ -1,4 +1,4 @@
-"""What formal complaints register: who sees them, their task, and their part of `mulin verify`."""
+"""Registers formal complaints with core: permissions, their task, and their part of `mulin verify`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How long words are kept after what they were about is over, and files of what was taken back."""
+"""Retention periods of the words and files of voices."""
 
 from __future__ import annotations
 

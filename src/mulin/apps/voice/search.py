@@ -1,4 +1,4 @@
-"""What voices and matters are found by: a voice by all its speaker said and where, a matter by title and description.
+"""Voices and matters in the search index: a voice by its words and place, a matter by title and description.
 
 Both are marked with their community, so that whoever works in one does not search through the others.
 """

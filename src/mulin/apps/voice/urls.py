@@ -1,4 +1,4 @@
-"""Addresses of `voice`."""
+"""URLs of `voice`."""
 
 from django.urls import path
 

@@ -1,4 +1,4 @@
-"""Place of `core.access` in Django."""
+"""The `AppConfig` of `core.access`."""
 
 from django.apps import AppConfig
 

@@ -1,4 +1,4 @@
-"""Whose session it is: the login with its person, its unit and its second factor, in one question."""
+"""The authentication backend: loads the login with its person, unit and second factor in one query."""
 
 from __future__ import annotations
 

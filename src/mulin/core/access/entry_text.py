@@ -1,4 +1,4 @@
-"""What the register says of signing in and its powers: the deed, never the secret."""
+"""Register entries about logins and roles as sentences; they never hold a secret."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Forms of the door, of cards and of the steward."""
+"""Forms for signing in, for cards, and for the administrator."""
 
 from __future__ import annotations
 

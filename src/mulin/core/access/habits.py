@@ -1,4 +1,4 @@
-"""Passwords that people here try first: telephone numbers, runs on the keyboard, set phrases in pinyin or characters.
+"""Recognising common weak passwords: telephone numbers, keyboard runs, set phrases in pinyin or characters.
 
 Django's own list of twenty thousand is asked too; it was collected elsewhere and knows few of these.
 """

@@ -1,4 +1,4 @@
-"""Whose a task is: the colleague who took it, else the one who last worked on it, else the head of its place."""
+"""Who is responsible for a task: whoever took it, else who last worked on it, else the head of its place."""
 
 from __future__ import annotations
 

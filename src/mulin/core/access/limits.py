@@ -1,4 +1,4 @@
-"""How often something may be tried in a window: counters in the database, shared by every server process."""
+"""Rate limits: counters in the database, shared by every server process."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who looked at her data, in large print: for who has no telephone, or whose eyes are tired of one."""
+"""A resident's access log as a PDF in large print."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Between the password and the second factor: who is at the door, without being let in."""
+"""The session state between the password and the second factor."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a person gets in her hand about her own data: the copy as a list and as a file, and the letter of a refusal."""
+"""The copy of a person's data as a PDF and as a file, and the letter that refuses a request."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who can sign in here, and who asked for her data, as lines of a table."""
+"""Logins and data requests as lines of a table."""
 
 from __future__ import annotations
 

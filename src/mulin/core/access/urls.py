@@ -1,4 +1,4 @@
-"""Addresses of access."""
+"""URLs of access."""
 
 from __future__ import annotations
 

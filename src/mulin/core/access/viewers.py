@@ -1,4 +1,4 @@
-"""Who is looking: from the session to the gate's plain `Viewer`."""
+"""The middleware and functions that make a `gate.Viewer` from the session."""
 
 from __future__ import annotations
 

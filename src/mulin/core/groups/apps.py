@@ -1,4 +1,4 @@
-"""Place of `core.groups` in Django."""
+"""The `AppConfig` of `core.groups`."""
 
 from django.apps import AppConfig
 

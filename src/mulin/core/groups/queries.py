@@ -1,4 +1,4 @@
-"""Asking about groups: who can be asked at a place, who holds an office. Reads never open a transaction."""
+"""Queries of groups: who can be asked at a place, who holds an office. Reads never open a transaction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Place of `core.jobs` in Django."""
+"""The `AppConfig` of `core.jobs`."""
 
 from django.apps import AppConfig
 

@@ -1,4 +1,4 @@
-"""Asking for a job, and forgetting old ones."""
+"""Queueing a job, and deleting old ones."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What may stand in a job's row: ids, codes and figures, so that no table of work ever holds a name or a word."""
+"""Checks that a job's row holds only ids, codes and figures, never personal data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Questions about jobs."""
+"""Queries of jobs."""
 
 from __future__ import annotations
 

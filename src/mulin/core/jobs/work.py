@@ -1,4 +1,4 @@
-"""A job in the hands of a worker: what its function sees, and the steps it does."""
+"""`Work`, what the function of a running job gets: its facts and its steps."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Place of `core.meetings` in Django."""
+"""The `AppConfig` of `core.meetings`."""
 
 from django.apps import AppConfig
 from django.db.models.signals import post_migrate

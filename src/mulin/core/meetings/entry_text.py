@@ -1,4 +1,4 @@
-"""What the register says of a meeting, in a neighbour's words."""
+"""The register entries of a meeting, as sentences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A meeting's rows as its entries say them, and where they do not agree.
+"""Projects a meeting's entries into its rows, and finds where they differ.
 
 Names stand only in rows. What the entries say without naming anybody (who went and came back, who stood aside, notices,
 sittings) is read from them and has no rows.

@@ -1,4 +1,4 @@
-"""Addresses of meetings."""
+"""URLs of meetings."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Place of `core.notifications` in Django."""
+"""The `AppConfig` of `core.notifications`."""
 
 from django.apps import AppConfig
 

@@ -1,4 +1,4 @@
-"""Who stands behind a register number: each app tells for its own, so that a list can name and ring her."""
+"""The registry through which apps name the people to contact for a register number."""
 
 from __future__ import annotations
 

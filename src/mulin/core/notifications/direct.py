@@ -1,4 +1,4 @@
-"""Telling a person or a unit that has no register number of its own in the affair.
+"""Notifying a person or a unit that has no register number of its own in the affair.
 
 The list of calls names a line by its number. Here the number is made from the uuid of the person or the unit.
 """

@@ -1,4 +1,4 @@
-"""What is typed about how somebody wants to be told."""
+"""The form for a resident's notification preferences."""
 
 from __future__ import annotations
 

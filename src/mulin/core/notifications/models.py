@@ -1,4 +1,4 @@
-"""How somebody wants to be told, and what she is to be told."""
+"""Models of notifications and of a resident's preferences for them."""
 
 from __future__ import annotations
 

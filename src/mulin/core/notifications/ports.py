@@ -1,4 +1,4 @@
-"""Ports to the outside: how a text leaves the house. Off unless the settings name a back end.
+"""The outgoing channels of notifications. Each is off unless the settings name a back end.
 
 `MULIN_SMS`, `MULIN_EMAIL` and `MULIN_WECHAT` each name one: `file` (one JSON file a text, in `outbox/sms/` and so on of
 the home folder, for a gateway that picks it up), `console`, or `package.module:Class` of one's own. `aliyun` (SMS) and

@@ -1,4 +1,4 @@
-"""News that turned out wrong: who has not heard it never will, and who has is told."""
+"""Retracting a wrong notification: unsent ones are dropped, and recipients get a correction."""
 
 from __future__ import annotations
 

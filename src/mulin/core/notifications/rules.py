@@ -1,4 +1,4 @@
-"""When word may go out. Local defaults: nothing at night, digests at six in the evening, weekly ones on Fridays."""
+"""When notifications are sent. Defaults: none at night, digests at six in the evening, weekly ones on Fridays."""
 
 from __future__ import annotations
 

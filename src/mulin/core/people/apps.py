@@ -1,4 +1,4 @@
-"""Place of `core.people` in Django."""
+"""The `AppConfig` of `core.people`."""
 
 from django.apps import AppConfig
 

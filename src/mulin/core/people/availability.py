@@ -1,4 +1,4 @@
-"""Where somebody is expected already: nobody helps at two doors at once, whichever app arranged it.
+"""The registry of arranged visits of all apps, which prevents booking a helper twice.
 
 An app that arranges help registers its part in `AppConfig.ready`, and asks `need_free` before it arranges more.
 """

@@ -1,4 +1,4 @@
-"""What somebody said and what was done with her, newest first, from every app and as far as the viewer may see it.
+"""A resident's history from every app, newest first, as far as the viewer may see it.
 
 An app registers its part in `AppConfig.ready`. Each part asks the gate for its own rows.
 """

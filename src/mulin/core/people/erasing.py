@@ -1,4 +1,4 @@
-"""Forgetting somebody everywhere: every part forgets its own, the person goes last, and the file forgets too.
+"""Erasing a person: each app erases its data, then her row goes, then its traces in the database file.
 
 Writes no register entry of its own: the parts write what their threads need, and the request says that it was done.
 """

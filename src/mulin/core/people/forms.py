@@ -1,4 +1,4 @@
-"""What is typed about people, and what is wrong with it in plain words."""
+"""Forms of people."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who somebody on a list is, from what the list says and who is registered.
+"""Matching a line of a list with a registered person.
 
 The name leads to those who may be meant; year of birth, door and telephone say whether one of them is. A number that
 the list gives her helps where the name agrees and decides nothing alone. What is not known speaks neither for nor

@@ -1,4 +1,4 @@
-"""Asking about people, always as far as the viewer may see them. Reads never open a transaction."""
+"""Queries about people, always as far as the viewer may see them. Reads never open a transaction."""
 
 from __future__ import annotations
 

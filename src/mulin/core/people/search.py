@@ -1,4 +1,4 @@
-"""What people are found by: the normal form of their names. Whoever is deleted is found no more."""
+"""People in the search index, by the normal form of their names."""
 
 from __future__ import annotations
 

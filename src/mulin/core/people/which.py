@@ -1,4 +1,4 @@
-"""The question which of several people is meant: nobody is chosen beforehand, and Enter alone chooses nobody."""
+"""Asking in a form which of several people is meant. Nobody is preselected, and Enter alone chooses nobody."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Place of `core.places` in Django."""
+"""The `AppConfig` of `core.places`."""
 
 from django.apps import AppConfig
 from django.db.models.signals import post_migrate

@@ -1,4 +1,4 @@
-"""Forms that choose among the places their view allows. A form declares the field itself, with its own label."""
+"""Form mixins that limit a field of places to those its view allows. The form declares the field itself."""
 
 from __future__ import annotations
 

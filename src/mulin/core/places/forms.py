@@ -1,4 +1,4 @@
-"""What is typed about places, and what is wrong with it in plain words."""
+"""Forms of places."""
 
 from __future__ import annotations
 

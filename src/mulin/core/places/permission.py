@@ -1,4 +1,4 @@
-"""Insisting on a verb where there is no row yet."""
+"""Requiring a permission at a place, for actions that have no row yet."""
 
 from __future__ import annotations
 

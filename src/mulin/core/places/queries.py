@@ -1,4 +1,4 @@
-"""Asking about places. Reads never open a transaction."""
+"""Queries about places. Reads never open a transaction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What an edit was based on: a short hash of a row's content, carried through the form."""
+"""Optimistic locking of edits: a short hash of a row's content, carried through the form."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The register's place in Django."""
+"""The `AppConfig` of the register."""
 
 from django.apps import AppConfig
 from django.db.models.signals import post_migrate

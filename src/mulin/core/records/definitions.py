@@ -1,4 +1,4 @@
-"""How the four distances and four outcomes are counted: so many of so many, and so many silent.
+"""The registry of definitions by which the four distances and four outcomes are counted.
 
 Each app registers its own in `AppConfig.ready`. A definition yields one `Case` for each thing it counts; adding them
 up, keeping the sums and hiding the small ones is the same for all (`core.measuring`, `core.measured`).

@@ -1,4 +1,4 @@
-"""The steward's pages about how long what is kept: each class in plain words, and what would go tonight."""
+"""The administrator's pages on retention: each class of data, and what would be deleted tonight."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Register lines in a neighbour's words: each package tells the threads of its own kinds."""
+"""The registry that turns register entries into sentences: each package tells the threads of its own kinds."""
 
 from __future__ import annotations
 

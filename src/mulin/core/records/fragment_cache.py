@@ -1,4 +1,4 @@
-"""What looks the same to everybody is built once for each state of the register.
+"""Caches content that is the same for every viewer until the next entry of the register.
 
 It stands for at most a minute, and only until somebody writes: what was taken back is gone at once.
 """

@@ -1,4 +1,4 @@
-"""Tables of the register."""
+"""Models of the register."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What somebody has to do by a day, from every app: the list on the desk's page Today.
+"""The registry of tasks with a due date, from every app, for the staff page Today.
 
 An app registers each kind in `AppConfig.ready`. Nothing is stored here: a task is a row of the app that still waits,
 so it ends with the action that settles it. All kinds are read in one query. Building that query costs more than running

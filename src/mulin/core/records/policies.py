@@ -1,4 +1,4 @@
-"""Who sees a thread's face and its files."""
+"""Permissions for threads and their files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A share that is never a bare percentage: of how many it is, how many said nothing, and how far it may be off."""
+"""A rate with its denominator, the number who did not answer, and its confidence interval."""
 
 from __future__ import annotations
 

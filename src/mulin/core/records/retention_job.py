@@ -1,4 +1,4 @@
-"""The nightly job: what is due goes, class by class, a batch a step; and what is left of it in the file goes too."""
+"""The nightly job that deletes what is due, class by class in batches, and then vacuums the database."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of how long what is kept, and of the working calendar."""
+"""URLs of retention and of the working calendar."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a database still holds of rows that are deleted, and how that goes too.
+"""Removing the traces of deleted rows from the database's files.
 
 SQLite leaves deleted bytes in its pages unless `secure_delete` is on (the settings switch it on), keeps the pages as
 they were in the write-ahead log until it is cut off, and a full-text index keeps a deleted term until its segments are

@@ -1,4 +1,4 @@
-"""Ten minutes in which a weighty act can be taken back.
+"""The ten minutes in which a serious action can be undone.
 
 The act takes effect at once. Taking it back is another act, which looks at what happened meanwhile and has people told
 through `core.notifications.retracting`. Pages say what will follow in `<c-ui.weighty>` and offer the way back in

@@ -1,4 +1,4 @@
-"""What both rules take and give."""
+"""The inputs and results that both rules share."""
 
 from __future__ import annotations
 

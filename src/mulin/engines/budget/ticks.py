@@ -1,4 +1,4 @@
-"""Most ticks first, as far as the money goes."""
+"""The greedy rule: options with the most ticks first, as far as the money goes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The face of a community from four choices: name, English name, hue, motif.
+"""A community's logo, colours and signs from four choices: name, English name, hue, motif.
 
 Palette, lock-ups, web theme, letterhead, cards, plates, finger posts and heads-up maps, drawn by us and legible by
 construction. Letters become outlines, so a drawing needs no font where it is shown or printed.

@@ -1,4 +1,4 @@
-"""What hangs beside a door, on a house and in a stairwell: one thing large, the rest quiet."""
+"""Plates for doors, houses and stairwells."""
 
 from __future__ import annotations
 

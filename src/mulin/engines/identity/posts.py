@@ -1,4 +1,4 @@
-"""Finger posts: where to, which way, how many minutes on old feet, and whether wheels get there."""
+"""Signposts: destination, direction, minutes at an older person's pace, and wheelchair access."""
 
 from __future__ import annotations
 

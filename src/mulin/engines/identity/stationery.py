@@ -1,4 +1,4 @@
-"""Paper and cards: letters, the head of the notice board, what a worker wears and what she leaves behind."""
+"""Stationery: letters, the head of the notice board, a worker's badge and her cards."""
 
 from __future__ import annotations
 

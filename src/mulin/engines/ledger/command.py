@@ -1,4 +1,4 @@
-"""What is asked of the ledger."""
+"""The commands that the ledger accepts."""
 
 from __future__ import annotations
 

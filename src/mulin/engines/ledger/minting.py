@@ -1,4 +1,4 @@
-"""Nobody mints alone: what a visit must show before it earns, and what goes to review."""
+"""Rules for earning hours: the evidence that a visit needs, and what goes to review."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the ledger answers."""
+"""The results of posting to the ledger."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where to put it: proven plans, and proofs that need no trust.
+"""Facility location: optimal plans, with certificates that can be checked without the solver.
 
 >>> from mulin.engines import siting
 >>> seconds = [[0, 300, 900], [300, 0, 600], [900, 600, 0]]

@@ -1,4 +1,4 @@
-"""Proof without trust: a certificate is prices, and where prices alone leave a gap, a tree of cases with prices each.
+"""Certificates of optimality: prices, and where these leave a gap, a tree of cases with prices each.
 
 Checking needs no solver: recompute what every site earns at the prices, add up, compare.
 """

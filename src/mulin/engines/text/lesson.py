@@ -1,4 +1,4 @@
-"""How the two views of a categoriser are taught, and how good they turn out on examples held back."""
+"""Training the two views of a categoriser, and measuring them on held-out examples."""
 
 from __future__ import annotations
 

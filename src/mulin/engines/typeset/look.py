@@ -1,4 +1,4 @@
-"""How whoever signs a sheet looks; without a look it wears the green and the roofs of Mulin."""
+"""The colours and logo of a sheet; the default is Mulin's green and roofs."""
 
 from __future__ import annotations
 

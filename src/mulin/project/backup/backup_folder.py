@@ -1,4 +1,4 @@
-"""Where sets and keys lie, and how long: pure reckoning with names that are moments."""
+"""The layout of the backup folder, and which sets and keys files are kept."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Bringing a set into an empty place: everything is checked before it is put where it will be used."""
+"""Unpacking a backup set into an empty place; everything is checked before it is put to use."""
 
 from __future__ import annotations
 

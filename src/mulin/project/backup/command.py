@@ -1,4 +1,4 @@
-"""`mulin backup`, `mulin restore`, `mulin drill`: what is typed, and what is said."""
+"""The commands `mulin backup`, `mulin restore` and `mulin drill`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The keys file: the keys of the sealed texts, and the roll of what is still there. Kept a few days only.
+"""The keys file: the keys of the sealed texts, and the list of rows that still exist. Kept a few days only.
 
 An older set restored with the newest keys file gives back what was not erased since, and nothing else: a text whose key
 is gone stays locked, a row that is no longer on the roll is erased again, and so is a personal field that was emptied.

@@ -1,4 +1,4 @@
-"""Sealed texts on their way through a backup: each one locked under its own key, which lies elsewhere.
+"""Encrypting sealed texts for a backup, each under its own key from the keys file.
 
 The cipher is ChaCha20-Poly1305 with a random nonce, under a key derived by HKDF from the text's key, its name and the
 set. Sets of format 1 used a SHAKE-256 stream without authentication, which is still read.

@@ -1,4 +1,4 @@
-"""Walking through a restored copy: signing in once, and opening one page of every app. Run in a process of its own.
+"""The smoke test of a restored copy: signs in and opens one page of every app, in a process of its own.
 
 The copy is thrown away afterwards, so a password may be set in it; the living installation is never touched.
 """

@@ -1,4 +1,4 @@
-"""What cannot be done with a backup, in words for the person at the machine."""
+"""The errors of backups, worded for the operator."""
 
 from __future__ import annotations
 

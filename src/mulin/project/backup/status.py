@@ -1,4 +1,4 @@
-"""What the operator's page asks: the last backup and the last drill, as plain values."""
+"""The last backup and the last drill as plain values, for the operator's page."""
 
 from __future__ import annotations
 

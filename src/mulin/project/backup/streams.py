@@ -1,4 +1,4 @@
-"""Bytes on their way: squeezed, sealed with age, counted and hashed, never wholly in memory."""
+"""Streams that compress, encrypt with age, count and hash, without holding a file in memory."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The mark of a restore under way: while it stands nothing is taken for an installation, and the next run begins anew.
+"""The marker of a restore in progress: while it exists nothing starts, and the next restore begins anew.
 
 In the home it is the working folder; on PostgreSQL also a schema beside the one that is filled, because there what is
 half restored lies under its final name. Its comment names the schema the archive is unpacked into on its way.

@@ -1,4 +1,4 @@
-"""One thing that is not as it should be."""
+"""`Finding`, one problem that `mulin check` reports."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""From one sentence at a members' talk to a centre of five thousand square metres: the practice's own story.
+"""The demo's story of a community centre, from a remark at a members' talk to five thousand square metres.
 
 She says that people of the estate walk to the village office and back for a stamp. It is carried up the next day. The
 whole leadership comes to the second meeting, which decides; it goes into the plan, and the plan has milestones.

@@ -1,4 +1,4 @@
-"""Chance that repeats: while the demo is built, every random number comes from its seed.
+"""Seeded randomness: while the demo is built, every random number comes from its seed.
 
 The actions draw uuids, keys and secrets from the operating system, as they must. For the demo alone, and only inside
 `repeatable`, that source is replaced, so that the same seed and day give the same register to the last hash.

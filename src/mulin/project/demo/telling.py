@@ -1,4 +1,4 @@
-"""A story told through the real actions, moment by moment."""
+"""Playing a story of the demo through the real actions, in order of time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What one walks on and to in the invented sub-district, put where an import would put it."""
+"""The path network and facilities of the demo, stored as an import would store them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The place of imports in Django: what was brought in is kept, so that it can be undone."""
+"""The `AppConfig` of imports."""
 
 from django.apps import AppConfig
 

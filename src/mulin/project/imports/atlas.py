@@ -1,4 +1,4 @@
-"""Every place in memory, so that a list of thousands of rows is checked with one question to the database."""
+"""Every place in memory, so that a list of thousands of rows is checked with one query."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Keeping what came in: one row for each import, and what it wrote."""
+"""Recording each import and the rows it wrote."""
 
 from __future__ import annotations
 

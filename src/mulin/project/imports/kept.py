@@ -1,4 +1,4 @@
-"""What a list changed about somebody: her old values are kept for a month, to undo it, and are hers."""
+"""The old values that an import replaced: kept for a month for undoing, and part of a person's data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lists that came in: what became of them, the rows that went back, and undoing."""
+"""Pages of past imports: their results, the returned rows, and undoing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of importing."""
+"""URLs of importing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where an installation is moved to, and the stillness of where it comes from.
+"""The target of a move, and keeping the source from being written meanwhile.
 
 A target is filled beside the place it will have: in a schema or a file of another name, which only the last step, when
 everything was compared, gives the name under which it is used. A run that was killed leaves such a half one; the next

@@ -1,1 +1,1 @@
-"""Running it: the web server, the worker beside it, and who keeps both alive."""
+"""Running an installation: the web server, the worker, and their supervisor."""

@@ -1,4 +1,4 @@
-"""Gunicorn with threads, told from here and not from a file."""
+"""Starting Gunicorn with threads, configured in code."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is not as it should be, and what to do: a pure function of the facts."""
+"""The operator's alarms and their remedies, as a pure function of the facts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses of the operator's page."""
+"""URLs of the operator's page."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What may be said in the open stands on one thread of each community: that pairs were worked out, and how many."""
+"""The public thread of care in each community, which records that pairs were worked out and how many."""
 
 from __future__ import annotations
 

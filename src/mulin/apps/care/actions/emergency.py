@@ -1,4 +1,4 @@
-"""Somebody is in danger and lives where one does not work: her door for a day, and a second person looks at it."""
+"""Emergency access: a worker sees a household outside her place for one day, and a second person reviews it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A face with the name: shown since she agreed to it, and gone as soon as she does not."""
+"""Portraits of contacts: shown after consent, removed when it is withdrawn."""
 
 from __future__ import annotations
 

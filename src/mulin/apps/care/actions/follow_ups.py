@@ -1,4 +1,4 @@
-"""What must not wait is given to one worker by name, and stays on Today until somebody says what was done."""
+"""Urgent follow-ups: assigned to one worker, and listed on Today until the result is recorded."""
 
 from __future__ import annotations
 

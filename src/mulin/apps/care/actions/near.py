@@ -1,4 +1,4 @@
-"""干群零距离: who is there for a door by name, and whether they get in touch when asked."""
+"""干群零距离: naming the contacts of households, and recording requests to get in touch."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Writing down what somebody needs, and who helps."""
+"""Recording needs assessments and helpers."""
 
 from __future__ import annotations
 

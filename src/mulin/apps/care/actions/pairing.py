@@ -1,4 +1,4 @@
-"""Working pairs out, looking them through, asking both sides."""
+"""Computing pairs, reviewing them, and asking both sides."""
 
 from __future__ import annotations
 

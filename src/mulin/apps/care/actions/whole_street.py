@@ -1,4 +1,4 @@
-"""Pairs for a whole street are worked out in the background: no page waits, and everybody sees how far it is."""
+"""The background job that computes pairs for the whole sub-district."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""At the desk: who is there for which doors, who waits for a call, and the glass that may be broken."""
+"""Staff pages for the contacts of households, requests for a call, and emergency access."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The desk of helping: what is late, what will be, who is asked, who has nobody."""
+"""The staff overview of care: overdue and due visits, open proposals, households without a helper."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One person at the desk of helping: what she needs, whom she helps."""
+"""The staff page of one person in care: her needs, and whom she helps."""
 
 from __future__ import annotations
 

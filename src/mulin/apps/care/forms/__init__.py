@@ -1,1 +1,1 @@
-"""What is typed about helping, and what is wrong with it."""
+"""Forms of care."""

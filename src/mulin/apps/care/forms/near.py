@@ -1,4 +1,4 @@
-"""Naming who is there for doors, and breaking the glass."""
+"""Forms for naming the contacts of households, and for emergency access."""
 
 from __future__ import annotations
 

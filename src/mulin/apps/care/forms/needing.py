@@ -1,4 +1,4 @@
-"""What somebody needs, and what a helper can do: boxes to tick, no words to write."""
+"""Forms for needs and for a helper's skills: check boxes, no free text."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tables of `care`."""
+"""Models of `care`."""
 
 from mulin.apps.care.models.follow_ups import URGENT, FollowUp
 from mulin.apps.care.models.near import Ask, Contact, Emergency

@@ -1,4 +1,4 @@
-"""What a named worker has to look into on the day it becomes known."""
+"""Models of follow-ups: what a named worker has to look into the same day."""
 
 from __future__ import annotations
 

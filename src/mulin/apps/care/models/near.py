@@ -1,4 +1,4 @@
-"""Who is there for a door by name, who asked them to get in touch, and doors looked up in an emergency."""
+"""Models of household contacts, requests to get in touch, and emergency access."""
 
 from __future__ import annotations
 

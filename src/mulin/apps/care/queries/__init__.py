@@ -1,1 +1,1 @@
-"""Asking about help, always as far as the viewer may see it."""
+"""Queries of care, limited to what the viewer may see."""

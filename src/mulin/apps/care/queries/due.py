@@ -1,4 +1,4 @@
-"""What is late, and what will be: the only place that says so."""
+"""Which visits are overdue or due soon."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who is there for a door, and for how many doors of a community somebody is who answers within a day."""
+"""The contacts of a household, and the share of households whose contact answers within a day."""
 
 from __future__ import annotations
 

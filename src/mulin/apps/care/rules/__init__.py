@@ -1,1 +1,1 @@
-"""What may follow what, in pure functions."""
+"""Rules of care, as pure functions."""

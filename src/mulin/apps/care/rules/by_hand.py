@@ -1,4 +1,4 @@
-"""Nearest first by hand: what people do with a list and a map, as a measure for the proposal."""
+"""The nearest-first pairing that people make by hand, as a baseline for the proposal."""
 
 from __future__ import annotations
 

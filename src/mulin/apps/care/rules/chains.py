@@ -1,4 +1,4 @@
-"""What would change, told as chains: she goes to him, so his goes to another, until somebody had room."""
+"""The changes of a proposal, grouped into chains of helpers who replace each other."""
 
 from __future__ import annotations
 

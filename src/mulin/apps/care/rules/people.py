@@ -1,4 +1,4 @@
-"""Who acts, as references that can be compared: nobody may be on both sides of a check."""
+"""The people in a visit as comparable references, so that nobody confirms her own."""
 
 from __future__ import annotations
 

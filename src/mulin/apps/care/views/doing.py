@@ -1,4 +1,4 @@
-"""What a button of a pair or a visit does; the same for those who help, are helped, and write it down for them."""
+"""The buttons of pairs and visits, shared by the pages of residents and of workers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""干群零距离 for everybody: who is there for a community's doors, and how many doors have somebody who answers."""
+"""干群零距离: the public page of a community's household contacts."""
 
 from __future__ import annotations
 

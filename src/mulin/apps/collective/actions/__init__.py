@@ -1,1 +1,1 @@
-"""What changes the books of a collective."""
+"""Actions on the books of a collective."""

@@ -1,4 +1,4 @@
-"""The list of what belongs to all. Nothing leaves it unseen: what a sheet no longer has is asked about."""
+"""Changing the list of assets. An asset that an imported sheet lacks is asked about, not removed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who is a member, with how much of the whole."""
+"""Recording members and their stakes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What goes on the wall: frozen with its hash, then proved by a photo."""
+"""Posting statements: frozen with their hash, then proved by a photo of the wall."""
 
 from __future__ import annotations
 

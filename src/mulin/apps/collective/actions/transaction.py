@@ -1,4 +1,4 @@
-"""What every action begins with: the permission, the lock on the books, the form's token, and the entry."""
+"""The transaction of every action: the permission, the lock on the books, the form's token, and the entry."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One contract, from the draft to the last rent."""
+"""The page of one contract, from the draft to the last rent."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The forms of one page, told apart by `do`."""
+"""Serving a page with several forms; the hidden field `do` says which was sent."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What all actions on an activity share: its lock, and telling people."""
+"""The lock on an activity and the notifications that its actions share."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Fair places: the list is closed, then drawn; a place given back goes to the next that fits."""
+"""Allotting places by lottery; a place given back goes to the next sign-up that fits."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed about an association."""
+"""Forms of associations."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed and chosen for a lesson."""
+"""Forms of lessons."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tables of `culture`."""
+"""Models of `culture`."""
 
 from mulin.apps.culture.models.activities import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.models.associations import Association, FilingRule, YearAccount

@@ -1,4 +1,4 @@
-"""Something is on, there and then; who wants to come or to help, and who was there."""
+"""Models of activities: occasions, sign-ups and attendance."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What stands round every paper of an activity."""
+"""The head and foot that all PDFs of an activity share."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is on, with its dates, its gaps, and what came of it."""
+"""Queries of activities: their dates, their gaps and their results."""
 
 from __future__ import annotations
 

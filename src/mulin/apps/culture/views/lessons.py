@@ -1,4 +1,4 @@
-"""Lessons for everybody: read, printed large, heard and watched. No slow phone may hold a thread of the server."""
+"""Public pages of lessons: text, large print, sound and film. No slow phone may hold a thread of the server."""
 
 from __future__ import annotations
 

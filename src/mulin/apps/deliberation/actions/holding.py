@@ -1,4 +1,4 @@
-"""One step of a resolution: lock it, ask the rules, write the entry, project the rows."""
+"""The transaction of a step of a resolution: lock it, ask the rules, write the entry, project the rows."""
 
 from __future__ import annotations
 

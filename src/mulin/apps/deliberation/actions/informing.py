@@ -1,4 +1,4 @@
-"""What those concerned hear of opinions and resolutions, and who of them deliberation knows.
+"""Notifications about opinions and resolutions, and who gets them.
 
 The sentences are stored and read to residents, so they are Chinese whatever language the worker uses.
 """

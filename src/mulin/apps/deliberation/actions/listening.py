@@ -1,4 +1,4 @@
-"""What deliberation hears: the number a remark was given, and what became of the matters of a resolution."""
+"""Event handlers: the number a remark was given, and what became of the matters of a resolution."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What can be done from a working page: each act with its form and its one call, offered when it makes sense."""
+"""Running the acts of a working page: each has a form, one action, and a condition under which it is offered."""
 
 from __future__ import annotations
 

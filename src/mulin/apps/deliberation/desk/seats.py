@@ -1,4 +1,4 @@
-"""记错人了, at a meeting: who sat on a seat after all, or that nobody did."""
+"""Correcting a sign-in that was recorded for the wrong person (记错人了)."""
 
 from __future__ import annotations
 

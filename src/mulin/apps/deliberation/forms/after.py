@@ -1,4 +1,4 @@
-"""What is typed after a meeting: who owes what, where a resolution hangs, how an opinion is answered, the minutes."""
+"""Forms for after a meeting: duties, posting a resolution, answers to opinions, the minutes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed to object to a resolution, and to answer that."""
+"""Forms for objecting to a resolution, and for the answer."""
 
 from __future__ import annotations
 

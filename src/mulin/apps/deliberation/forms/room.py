@@ -1,4 +1,4 @@
-"""What is typed in the room. Every form names its act and the moment it happened, so that it can be sent again."""
+"""Forms of the meeting room. Each names its act and the moment it happened, so that it can be sent again."""
 
 from __future__ import annotations
 

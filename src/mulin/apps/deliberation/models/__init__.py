@@ -1,4 +1,4 @@
-"""Tables of `deliberation`: projections of what the entries say."""
+"""Models of `deliberation`: projections of what the entries say."""
 
 from mulin.apps.deliberation.models.motions import Count, Motion
 from mulin.apps.deliberation.models.opinions import Appraisal, Opinion

@@ -1,4 +1,4 @@
-"""What stands round every paper of a meeting, and how moments read on it."""
+"""The head and foot that all papers of a meeting share, and their format of times."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""Asking about deliberation. Reads never open a transaction."""
+"""Queries about deliberation. Reads never open a transaction."""

@@ -1,4 +1,4 @@
-"""Who may still come into the room: by name, first letters, door or card."""
+"""Finding people to sign in: by name, first letters, door or card."""
 
 from __future__ import annotations
 

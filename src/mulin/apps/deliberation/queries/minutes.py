@@ -1,4 +1,4 @@
-"""Minutes that write themselves: the record of a meeting in the form people expect, for somebody to correct."""
+"""The draft of the minutes, composed from the record of the meeting."""
 
 from __future__ import annotations
 

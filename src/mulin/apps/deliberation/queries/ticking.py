@@ -1,4 +1,4 @@
-"""What the slips of an item pay for, in words."""
+"""The result of the ticked slips of an item: which options the budget pays for."""
 
 from __future__ import annotations
 

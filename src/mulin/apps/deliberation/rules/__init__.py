@@ -1,1 +1,1 @@
-"""What may follow what in the room and with a resolution: pure, no tables."""
+"""Rules of the meeting room and of resolutions, as pure functions."""

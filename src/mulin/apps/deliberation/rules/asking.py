@@ -1,4 +1,4 @@
-"""What every rule of the room asks first: the item, the seat, the moment."""
+"""Checks that all rules of the room share: the item, the seat, the moment."""
 
 from __future__ import annotations
 

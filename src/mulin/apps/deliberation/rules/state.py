@@ -1,4 +1,4 @@
-"""What stands in the room at a moment: plain frozen values, made only by folding entries (`rules/room.py`)."""
+"""The state of the meeting room: frozen values, made only by folding entries (`rules/room.py`)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Writing one's diary, finding the four ways out, drawing voices from it, handing it over.
+"""Writing diary entries, recording how things were dealt with, and creating voices from them.
 
 None of these but `draw` writes a register entry: the diary is private and erasable, no thread runs through it, and a
 public line saying when a worker wrote about whom would tell on both. What she draws from it is a voice like any other,

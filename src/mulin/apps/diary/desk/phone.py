@@ -1,4 +1,4 @@
-"""What the diary's page on a phone talks to: who is signed in, taking one entry, and the shell that opens offline.
+"""Endpoints of the diary on a phone: who is signed in, taking one entry, and the shell that opens offline.
 
 The shell and its service worker are the same for everybody and hold nothing of anybody. What was written without a
 connection lies on the phone until it was sent.

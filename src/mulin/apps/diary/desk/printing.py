@@ -1,5 +1,6 @@
-"""The diary on paper: the volume of a year, and what is copied out for one person. Only its writer prints it, and who
-was handed it.
+"""The diary on paper: the volume of a year, and what is copied out for one person.
+
+Only its writer prints it, and whoever it was handed over to.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""An election held by the running transaction."""
+"""Locking an election and writing its entries within one transaction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The day: ballots and boxes, and the counting tables."""
+"""Staff pages for election day: ballots, boxes and counting tables."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The register and the candidates."""
+"""Staff pages for the register of voters and the candidates."""
 
 from __future__ import annotations
 

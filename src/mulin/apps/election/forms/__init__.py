@@ -1,1 +1,1 @@
-"""What is typed in an election. The fields of a form are the arguments of its action."""
+"""Forms of elections. The fields of a form are the arguments of its action."""

@@ -1,4 +1,4 @@
-"""What stands round every paper of an election."""
+"""The head and foot that all papers of an election share."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What happens to the circle of a community stands on one thread of its own, for everybody to read."""
+"""The public thread on which the changes to a community's facilities and ways are recorded."""
 
 from __future__ import annotations
 

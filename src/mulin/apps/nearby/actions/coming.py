@@ -1,4 +1,4 @@
-"""Who comes to the house: offered from a day on, ended, never changed."""
+"""Adding and ending home services; a row is never changed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What one can have done at a facility, and how it looks there."""
+"""Changing the errands and photos of a facility."""
 
 from __future__ import annotations
 

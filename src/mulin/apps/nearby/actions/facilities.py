@@ -1,4 +1,4 @@
-"""Changing what one walks to: opened, changed, closed; read in from a map or a list."""
+"""Opening, changing and closing facilities, and importing them from a map or a list."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What somebody on the spot knows of the ways: gates, paths, ramps, works."""
+"""Local corrections to the map: gates, paths, ramps, works."""
 
 from __future__ import annotations
 

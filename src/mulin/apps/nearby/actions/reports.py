@@ -1,4 +1,4 @@
-"""What residents notice about a place, and what came of looking."""
+"""Residents' reports of mistakes about a facility, and the result of checking them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Asking where something new should stand or what goes into it: kept at once, worked out by a job, then shown."""
+"""Starting a siting study or a room plan: saved at once, computed by a job, then published."""
 
 from __future__ import annotations
 

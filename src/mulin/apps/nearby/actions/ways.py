@@ -1,4 +1,4 @@
-"""A new survey of the ways: the one before stays, the newest holds."""
+"""Saving a new version of the path network; earlier ones are kept."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""Pages of `nearby` for those who work."""
+"""Staff pages of `nearby`."""

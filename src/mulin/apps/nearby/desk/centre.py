@@ -1,4 +1,4 @@
-"""What goes into a community centre: asked at the desk; it is read, shown and put on an agenda like any study."""
+"""The staff page that asks which rooms a community centre should have. The result is a study like any other."""
 
 from __future__ import annotations
 

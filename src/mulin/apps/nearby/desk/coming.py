@@ -1,4 +1,4 @@
-"""Who comes to the house, at the desk."""
+"""Staff pages for home services."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One press each on the page of a facility: closed, looked at, an errand or a photo more or less."""
+"""The buttons of a facility's staff page: close, mark as checked, add or remove an errand or a photo."""
 
 from __future__ import annotations
 

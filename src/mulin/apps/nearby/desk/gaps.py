@@ -1,4 +1,4 @@
-"""What is missing where, for those who can do something about it."""
+"""Staff pages for gaps: which needs are out of walking reach, and where."""
 
 from __future__ import annotations
 

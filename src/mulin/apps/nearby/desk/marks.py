@@ -1,4 +1,4 @@
-"""What somebody on the spot knows of the ways: marked on the map, and taken off again."""
+"""Staff pages for adding and removing local corrections to the map."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Showing where: a map that is a button. The place one presses is sent with the form, no script wanted.
+"""Choosing a point on a map without JavaScript: the map is an image button of the form.
 
 The points also stand in a field of the form, so that they can be typed, as degrees or as the number of a door, and
 kept when something else is wrong.

@@ -1,4 +1,4 @@
-"""Where something new should stand: asked, worked out, changed, shown to everybody."""
+"""Staff pages of siting studies: ask, compute, change, publish."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The whole street's circle for the office: three paces side by side, by community and age, and over the year."""
+"""The office's report on walking coverage: at three paces, by community and age, and over the year."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""What is typed in `nearby`, and what is wrong with it."""
+"""Forms of `nearby`."""

@@ -1,4 +1,4 @@
-"""What those who work type: facilities, marks on the ways, errands, who comes to the house."""
+"""Staff forms: facilities, corrections to the map, errands, home services."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is asked about where something new should stand, in the words one would use at a table."""
+"""Forms of siting studies and room plans."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What residents type: where they live, and what is not as the page says."""
+"""Residents' forms: where they live, and reporting a mistake."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tables of `nearby`: what is done at a facility, who comes to the house instead, what residents noticed."""
+"""Models of `nearby`: what is done at a facility, who comes to the house instead, what residents noticed."""
 
 from __future__ import annotations
 

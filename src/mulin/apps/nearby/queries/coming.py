@@ -1,4 +1,4 @@
-"""Who comes to the house at a place today."""
+"""The home services of a place today."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A site of a plan put somewhere else, by hand: what becomes of everybody's walk, at once."""
+"""Walking times after a site of a plan is moved by hand."""
 
 from __future__ import annotations
 

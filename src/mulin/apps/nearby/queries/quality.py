@@ -1,4 +1,4 @@
-"""What the map does not know yet, or what does not fit: a list to work off, nothing guessed over."""
+"""Gaps and contradictions in the map data, as a list to work through."""
 
 from __future__ import annotations
 

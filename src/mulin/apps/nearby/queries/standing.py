@@ -1,4 +1,4 @@
-"""How the circle stands: for every community and age, at several paces, now and a year ago."""
+"""Walking coverage by community and age, at several paces, now and a year ago."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A study as it is read: names for its places, a map, and what stands behind it."""
+"""A siting study prepared for its page: names of its sites, a map, and its inputs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What goes into a centre, as it is read: the same walls in the morning, in the evening and at the weekend."""
+"""A room plan prepared for its page: how each room is used in the morning, the evening and at the weekend."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The way in words, as one neighbour would tell another: a few stretches, no metre that does not matter."""
+"""Walking directions in words: a few stretches with rounded lengths."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A piece of the town on paper: where lines, names and numbered marks stand. Pure, in whole units of a drawing.
+"""Layout of a map: where lines, names and numbered marks stand. Pure, in whole units of a drawing.
 
 Metres come in, `SIZE` units go out: one drawing serves the screen, the printed sheet and the newspaper.
 """

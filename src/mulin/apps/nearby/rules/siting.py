@@ -1,4 +1,4 @@
-"""Where something new should stand: the question as it is put, in words people use, and how far a study has come."""
+"""The question of a siting study, its wording, and the states of a study."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where something new should stand, for everybody to read and to check."""
+"""The public page of a siting study, with its proof."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""What changes articles, and later issues of the newspaper."""
+"""Actions on articles, issues, methods, logos and signs."""

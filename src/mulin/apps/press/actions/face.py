@@ -1,4 +1,4 @@
-"""What is done about the look of a community stands on one thread of its own, for everybody to read."""
+"""The public thread on which changes to a community's logo and signs are recorded."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Choosing how a community looks."""
+"""Choosing a community's logo and colours."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Writing a way of working, copying somebody else's with one's own changes, showing it, and bringing one from afar."""
+"""Writing, copying, publishing and importing methods (工作法)."""
 
 from __future__ import annotations
 

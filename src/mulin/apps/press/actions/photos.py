@@ -1,4 +1,4 @@
-"""Photos of an article: nothing without words for who cannot see it, its author's name, and the yes of those on it."""
+"""Adding photos to an article: each needs alternative text, its author's name, and the consent of those on it."""
 
 from __future__ import annotations
 

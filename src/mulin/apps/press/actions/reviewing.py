@@ -1,4 +1,4 @@
-"""From the draft to the reader: handed in, looked at by somebody who did not write it, published now or on a day."""
+"""Reviewing and publishing an article: checked by somebody who did not write it, published now or on a day."""
 
 from __future__ import annotations
 

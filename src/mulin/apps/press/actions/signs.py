@@ -1,4 +1,4 @@
-"""Signs in the street: thought of, put up, made anew when something changed, taken down."""
+"""Planning, putting up, renewing and taking down street signs."""
 
 from __future__ import annotations
 

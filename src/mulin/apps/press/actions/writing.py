@@ -1,4 +1,4 @@
-"""Writing an article: begun under a number, worded as often as one likes, put right in the open once it is published.
+"""Creating and editing an article, and correcting it publicly once it is published.
 
 While it is being written only its beginning stands in the register; its revisions lie beside it.
 """

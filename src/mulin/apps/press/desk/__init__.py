@@ -1,1 +1,1 @@
-"""Pages for those who write."""
+"""Staff pages of the press."""

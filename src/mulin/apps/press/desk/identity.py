@@ -1,4 +1,4 @@
-"""Where a community chooses its face, sees all of it at once, and takes the files to the print shop."""
+"""Staff pages for a community's logo and colours: choose, preview, download the files for the print shop."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Signs: which are wrong by now, which are to be made, and what each says today."""
+"""Staff pages for street signs: which are outdated, which are to be made, and what each says today."""
 
 from __future__ import annotations
 

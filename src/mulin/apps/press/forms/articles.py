@@ -1,4 +1,4 @@
-"""An article as it is typed, and what is said when it is looked at, put right or taken down."""
+"""Forms for writing, reviewing, correcting and withdrawing an article."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The four choices, as they are typed and pressed."""
+"""The form for a community's logo: name, English name, hue and motif."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed about an issue and about a piece in it."""
+"""Forms for an issue of the newspaper and for a piece in it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed about a way of working: one field for each part, one line for each step."""
+"""The form of a method (工作法): one field for each part, one line for each step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A permit as it is copied from the certificate."""
+"""The form of a printing permit."""
 
 from __future__ import annotations
 

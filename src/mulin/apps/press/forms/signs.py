@@ -1,4 +1,4 @@
-"""A new sign, as it is typed."""
+"""The form of a new street sign."""
 
 from __future__ import annotations
 

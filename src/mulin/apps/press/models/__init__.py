@@ -1,4 +1,4 @@
-"""Tables of `press`."""
+"""Models of `press`."""
 
 from mulin.apps.press.models.articles import Article, Kind, Photo, Praise, Review, Revision, State
 from mulin.apps.press.models.identity import Identity

@@ -1,4 +1,4 @@
-"""How a community looks: its four choices; everything else follows from them."""
+"""The model of a community's logo and colours: four choices, from which everything else is derived."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A sign as it is to be made today."""
+"""Drawing a street sign from today's data."""
 
 from __future__ import annotations
 

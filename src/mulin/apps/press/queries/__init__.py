@@ -1,1 +1,1 @@
-"""Questions to the database."""
+"""Queries of the press."""

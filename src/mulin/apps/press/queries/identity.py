@@ -1,4 +1,4 @@
-"""How a community looks, for whoever shows it."""
+"""Reading a community's logo and colours."""
 
 from __future__ import annotations
 

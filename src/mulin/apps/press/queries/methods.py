@@ -1,4 +1,4 @@
-"""Cards as they are read: with live figures, beside what they came from, and with everything that came of them."""
+"""Queries of methods (工作法): with live figures, their original and their copies."""
 
 from __future__ import annotations
 

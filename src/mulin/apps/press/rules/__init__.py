@@ -1,1 +1,1 @@
-"""What may follow what, and what texts are made of."""
+"""Rules and text formats of the press, as pure functions."""

@@ -1,4 +1,4 @@
-"""What may follow what in the life of an article; its state is what its entries come to. Pure."""
+"""The state of an article as a fold of its entries, with the allowed transitions. Pure."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The same issue for other eyes and ears: large print, e-mail, and a script to read aloud. Pure."""
+"""Other editions of an issue: large print, e-mail, and a script to read aloud. Pure."""
 
 from __future__ import annotations
 

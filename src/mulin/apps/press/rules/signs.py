@@ -1,4 +1,4 @@
-"""What a sign says of a place, and what has become wrong of it."""
+"""The content of a street sign, and what of it is outdated."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the office writes about a month. No entry of the register: it is a comment, may be rewritten, and is no step."""
+"""Saving the office's comment on a month. It may be rewritten, so it is no entry of the register."""
 
 from __future__ import annotations
 

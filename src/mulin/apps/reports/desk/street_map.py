@@ -1,4 +1,4 @@
-"""Where the month's matters and the hot topics are: the communities with their names, figures and numbered marks."""
+"""The map of the month's matters and hot topics, with names, figures and numbered marks."""
 
 from __future__ import annotations
 

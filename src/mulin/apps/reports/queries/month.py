@@ -1,4 +1,4 @@
-"""The figures of a month, counted in one question, and exactly the rows behind each of them.
+"""The figures of a month, counted in one query, and the rows behind each of them.
 
 What is over says the same for ever: see `as_of`.
 """

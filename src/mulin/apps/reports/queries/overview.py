@@ -1,4 +1,4 @@
-"""The office's whole picture in eight questions: what is late, due and waiting, what many speak of, the rates."""
+"""The office's overview in eight queries: what is late, due and waiting, hot topics, the rates."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What happens to requests by the clock alone, and when somebody leaves."""
+"""Expiring requests when their time is over or somebody leaves."""
 
 from __future__ import annotations
 

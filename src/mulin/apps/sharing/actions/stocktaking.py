@@ -1,4 +1,4 @@
-"""Walking along the shelves with a scanner."""
+"""Stocktaking: recording the barcodes scanned along the shelves."""
 
 from __future__ import annotations
 

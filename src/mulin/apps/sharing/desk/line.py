@@ -1,4 +1,4 @@
-"""The lending line: card, thing, thing, Enter. A thing without a card comes back.
+"""The lending counter: scan a card and then items to lend them; an item scanned without a card is returned.
 
 The reader travels in the address as a signed token that soon runs out, so that the next person's return is not lent to
 somebody who has left the counter.

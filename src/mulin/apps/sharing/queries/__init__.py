@@ -1,1 +1,1 @@
-"""Asking about things and loans. Reads never open a transaction."""
+"""Queries about things and loans. Reads never open a transaction."""

@@ -1,4 +1,4 @@
-"""Which rule holds for a loan, and what it has against it."""
+"""Which lending rule applies to a loan, and why it may refuse it."""
 
 from __future__ import annotations
 

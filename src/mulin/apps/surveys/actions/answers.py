@@ -1,4 +1,4 @@
-"""Answers of a survey, from three doors into one result.
+"""Recording the answers of a survey, whichever way they came.
 
 An answer writes no register entry: it can be taken back and forgotten, and its moment in the register would tell who
 answered. How many came through which door stands in the entry of the close.

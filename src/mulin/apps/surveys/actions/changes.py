@@ -1,4 +1,4 @@
-"""What may still change of a survey.
+"""Editing a survey after it was created.
 
 While it is prepared everything but its place; once people answer, slips of the pen and a later last day.
 """

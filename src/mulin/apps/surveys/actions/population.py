@@ -1,4 +1,4 @@
-"""Known figures of people and households.
+"""Recording known figures of people and households.
 
 Writes no register entry: a row is never changed and says itself who set it and why.
 """

@@ -1,4 +1,4 @@
-"""Where we agree: statements answered with yes, no or pass. Each is judged alone, so nobody is put into a camp."""
+"""Results of statements answered with yes, no or pass. Each is counted alone; people are not clustered."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""What changes hours."""
+"""Actions of the time bank."""

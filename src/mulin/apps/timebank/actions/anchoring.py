@@ -1,4 +1,4 @@
-"""The head of the ledger goes into the day's code, which is printed: nobody can write its history anew unseen."""
+"""Puts the head of the ledger into the printed daily check code, so that its history cannot be rewritten."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What happens to a card only after a second look: nobody takes hours from it, or gives it some, alone."""
+"""Applications to change a card, which one person enters and another decides."""
 
 from __future__ import annotations
 

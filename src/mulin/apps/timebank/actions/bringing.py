@@ -1,4 +1,4 @@
-"""Books that go to somebody's door, or come back from it, are an errand like any other."""
+"""Recording the delivery or collection of library books as help."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Minutes that move at once: to the public pool, paid back, or taken back where they were entered wrongly."""
+"""Transfers that need no approval: donating to the pool, repaying, and taking back a wrong entry."""
 
 from __future__ import annotations
 

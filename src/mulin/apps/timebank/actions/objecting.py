@@ -1,4 +1,4 @@
-"""Whoever was helped says "no" or "not like this". Somebody who had no part in it asks both sides and answers."""
+"""Objections of the person helped; somebody who had no part asks both sides and answers."""
 
 from __future__ import annotations
 

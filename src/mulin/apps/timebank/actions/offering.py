@@ -1,4 +1,4 @@
-"""Skills: offered with her yes, taken back at any time, wanted as ordinary help."""
+"""Offering, withdrawing and requesting skills."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A certificate of hours: taken from the ledger, never typed in."""
+"""Issuing a certificate of hours from the ledger."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The rules in force. Writes no register entry: a set of rules is never changed and says itself who chose it when."""
+"""Setting the rules in force. Writes no register entry: a set of rules never changes and records who chose it."""
 
 from __future__ import annotations
 

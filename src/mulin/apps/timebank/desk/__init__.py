@@ -1,1 +1,1 @@
-"""Pages for those who work."""
+"""Staff pages of the time bank."""

@@ -1,4 +1,4 @@
-"""What somebody asked to have done with a card: one asks, another decides."""
+"""Staff pages for applications to change a card: one person enters, another decides."""
 
 from __future__ import annotations
 

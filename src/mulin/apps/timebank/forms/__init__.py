@@ -1,1 +1,1 @@
-"""What is typed, and what is wrong with it."""
+"""Forms of the time bank."""

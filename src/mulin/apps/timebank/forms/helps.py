@@ -1,4 +1,4 @@
-"""What is typed about help, and what is wrong with it in plain words."""
+"""Forms for requesting, offering and confirming help."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed to use a card: only the fields that what she wants needs."""
+"""The form for using a card, with only the fields that the chosen use needs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The number of a certificate, who joins a team, and which city's rules shall hold."""
+"""Forms for checking a certificate, joining a team, and choosing a city's rules."""
 
 from __future__ import annotations
 

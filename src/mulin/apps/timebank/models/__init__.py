@@ -1,4 +1,4 @@
-"""Tables of `timebank`: those of the ledger, who holds which account, help, applications, settlements, the rules."""
+"""Models of `timebank`: those of the ledger, who holds which account, help, applications, settlements, the rules."""
 
 from mulin.apps.timebank.models.applications import Application, Relation
 from mulin.apps.timebank.models.clearings import Clearing, Signature

@@ -1,4 +1,4 @@
-"""What somebody asks for that a worker has to look at before the ledger moves."""
+"""The model of an application that a worker must decide before the ledger changes."""
 
 from __future__ import annotations
 

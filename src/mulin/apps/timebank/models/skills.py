@@ -1,4 +1,4 @@
-"""What a neighbour can do for the whole sub-district."""
+"""The model of a skill that a resident offers."""
 
 from __future__ import annotations
 

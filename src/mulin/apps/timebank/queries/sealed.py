@@ -1,4 +1,4 @@
-"""The end of the ledger as it was sealed into a day's code: what paper says, and anybody can compare."""
+"""The head of the ledger as it was sealed into a daily check code."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""What may follow what, and what the ledger says in a neighbour's words."""
+"""Rules and wording of the time bank, as pure functions."""

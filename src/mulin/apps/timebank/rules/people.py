@@ -1,4 +1,4 @@
-"""Who took part in a help, as references that can be compared: nobody may be two of them."""
+"""The people in a help as comparable references, so that nobody holds two roles."""
 
 from __future__ import annotations
 

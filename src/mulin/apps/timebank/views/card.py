@@ -1,4 +1,4 @@
-"""Her own card: what stands on it, whose help is to be confirmed, and asking for more."""
+"""A resident's own card: its balance, help to confirm, and new requests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Using her own card: a donation at once, everything else after a worker has looked."""
+"""A resident uses her own card: a donation at once, everything else after a worker's approval."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Hearing somebody: record, correct, consent, answer on the spot, refer, withdraw."""
+"""Actions on a new voice: record, correct, consent, answer on the spot, refer, withdraw."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the workers' decisions teach: every night the categoriser is trained anew on all of them.
+"""Training the categoriser every night on the workers' decisions.
 
 It learns from the words of voices, so it goes with them: what a version was trained on is read afresh each night,
 shredded words are never read again, and the bytes of every version that had read words shredded since are emptied in

@@ -1,4 +1,4 @@
-"""What the tables know of who spoke, as marks of the entries: which voices are one speaker's, and which are gone."""
+"""Marks for register entries that say which voices have the same speaker, and which are gone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a speaker may do with her own words afterwards, by whichever door: her slip, the counter, a paper form."""
+"""A speaker's actions on her own voice, through her slip, the counter or a paper form."""
 
 from __future__ import annotations
 

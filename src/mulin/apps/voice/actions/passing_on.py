@@ -1,4 +1,4 @@
-"""Each speaker hears of every step of what she said, with what a unit wrote to it; never of a resident's words."""
+"""Notifying speakers of each step, with the unit's text; never with a resident's words."""
 
 from __future__ import annotations
 

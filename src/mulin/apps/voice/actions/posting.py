@@ -1,4 +1,4 @@
-"""A voice that a program of somebody else brings, through the ordinary intake."""
+"""Recording a voice that another program sent through Open311."""
 
 from __future__ import annotations
 

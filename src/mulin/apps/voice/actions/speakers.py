@@ -1,4 +1,4 @@
-"""When it turns out anew who spoke: a voice is taken back, put down to somebody else, or its speaker becomes known.
+"""Updating a matter's speakers after a voice is withdrawn, reassigned, or its speaker becomes known.
 
 Every matter that is not settled says it in its register, and those who are left decide at once. A verdict stays as it
 was said.

@@ -1,4 +1,4 @@
-"""Taking a voice in hand: its row locked, and refused where nothing is done with it any more."""
+"""Locking a voice for an action, and refusing one that is closed."""
 
 from __future__ import annotations
 

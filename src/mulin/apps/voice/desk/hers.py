@@ -1,4 +1,4 @@
-"""她来窗口: everything a speaker may do with her own words, done for her by a worker, with both names kept."""
+"""她来窗口: a worker acts on a voice for its speaker at the counter; both names are kept."""
 
 from __future__ import annotations
 

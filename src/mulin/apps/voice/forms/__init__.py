@@ -1,4 +1,4 @@
-"""What is typed in `voice`, and what is wrong with it in plain words."""
+"""Forms of `voice`."""
 
 from mulin.apps.voice.forms.fields import ManyFilesInput, PhotosField, UnitField, apart
 from mulin.apps.voice.forms.judging import JudgeForHerForm, JudgeForm

@@ -1,4 +1,4 @@
-"""Fields and forms that others are made of: done once, files, days, units."""
+"""Shared fields and base forms: token, files, days, units."""
 
 from __future__ import annotations
 

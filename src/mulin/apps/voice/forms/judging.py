@@ -1,4 +1,4 @@
-"""请您评一评: what those who spoke say of the result."""
+"""请您评一评: the form in which speakers assess the result."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed while a formal complaint is handled."""
+"""Forms for handling a formal complaint."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a speaker, or a worker for her, writes down, and what is wrong with it in plain words."""
+"""Forms for a new voice, filled in by the speaker or by a worker for her."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What workers, units and the office decide and promise."""
+"""Forms for the decisions and promises of workers, units and the office."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tables of `voice`."""
+"""Models of `voice`."""
 
 from mulin.apps.voice.models.categories import Category, Decision, Learnt
 from mulin.apps.voice.models.matters import CallRequest, Commitment, Evaluation, Matter, Round, VoiceLink

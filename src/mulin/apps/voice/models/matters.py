@@ -1,4 +1,4 @@
-"""What has to be settled. Matter's columns are a projection of its register entries; `mulin verify` compares them."""
+"""Models of matters. Matter's columns are a projection of its register entries; `mulin verify` compares them."""
 
 from __future__ import annotations
 

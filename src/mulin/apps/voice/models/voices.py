@@ -1,4 +1,4 @@
-"""What was said: one row for one utterance, what its speaker added, and the paper form or program it came by."""
+"""Models of voices: the report, later additions, and the paper form or program it came by."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What was said before: open matters and waiting voices like a text, as the viewer may see them, and why."""
+"""Open matters and waiting voices that are similar to a text, as far as the viewer may see them."""
 
 from __future__ import annotations
 

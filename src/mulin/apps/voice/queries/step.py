@@ -1,4 +1,4 @@
-"""How far a matter is, in a few words, and the state of the tag round them; no state where they stand bare."""
+"""The short label of a matter's progress, and the state of its tag."""
 
 from __future__ import annotations
 

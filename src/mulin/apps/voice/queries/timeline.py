@@ -1,4 +1,4 @@
-"""What happened under a number, in a neighbour's words: the register's entries told one by one.
+"""The timeline of a voice or matter: its register entries as sentences.
 
 Public lines say what and by whom (staff and units by name, residents never). What a resident said herself is sealed and
 only told to those who may read her voice.

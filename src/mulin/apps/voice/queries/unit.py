@@ -1,4 +1,4 @@
-"""What is on a unit's table."""
+"""The matters and promises that wait for a unit."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""What is legal and what follows from what: pure functions, no database, no clock of their own."""
+"""Rules of `voice`: pure functions without database or clock."""

@@ -1,4 +1,4 @@
-"""A door as it may slip into a public text, and whether it is the one of somebody who spoke. Pure."""
+"""Detects a speaker's door number in a public text. Pure."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A month on the wall calendar. Pure."""
+"""A calendar month as a value. Pure."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whose turn it is: of all routes that fit, the nearest place up the tree wins, there the category over everything."""
+"""Choosing the responsible unit: the route of the nearest place wins, and there the one for the category."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a matter is at a moment: plain frozen values, made only by folding its entries (`rules/matter.py`)."""
+"""The state of a matter: frozen values, made only by folding its entries (`rules/matter.py`)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""我也是: her voice joins what was said before, stays apart, or she follows and later comes in with her card."""
+"""我也是: pages on which a resident joins or follows a similar matter, or keeps her voice apart."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How much one sender may say in a day. Whoever takes words down for others is never stopped."""
+"""The daily limit of voices for one sender. Workers who record for others have none."""
 
 from __future__ import annotations
 

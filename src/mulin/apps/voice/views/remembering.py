@@ -1,4 +1,4 @@
-"""Which slips were opened in this visit."""
+"""Keeps in the session which slips were opened."""
 
 from __future__ import annotations
 

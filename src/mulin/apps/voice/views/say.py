@@ -1,4 +1,4 @@
-"""说说心里话： by one's own phone, without an account."""
+"""说说心里话: the page on which a resident reports something without an account."""
 
 from __future__ import annotations
 

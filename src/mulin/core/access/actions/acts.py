@@ -1,4 +1,4 @@
-"""Acts of those who manage access: each is an entry on one thread of the street, holding references only."""
+"""The thread on which changes to logins and roles are recorded; its entries hold references only."""
 
 from __future__ import annotations
 

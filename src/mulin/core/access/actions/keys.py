@@ -1,4 +1,4 @@
-"""Keys with which other programs speak to the sub-district: made, revoked, recognised."""
+"""Creating, revoking and recognising the API keys of other programs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who looked at a sensitive field: written with the read, sealed hour by hour behind one another."""
+"""The access log: each read of a sensitive field is recorded, and the log is hash-chained hour by hour."""
 
 from __future__ import annotations
 

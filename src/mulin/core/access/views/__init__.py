@@ -1,1 +1,1 @@
-"""Pages of access: the door, cards and links, one's own, the steward's."""
+"""Pages for signing in, cards and links, one's own data, and the administrator."""

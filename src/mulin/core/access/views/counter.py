@@ -1,4 +1,4 @@
-"""At the counter: a resident's card, a unit's link. What is secret is on the answer to the button, once."""
+"""Issuing a resident's card or a unit's link at the counter. The secret is shown once."""
 
 from __future__ import annotations
 

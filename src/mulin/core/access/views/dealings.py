@@ -1,4 +1,4 @@
-"""What somebody said and what was done with her, on one page: for whoever lost her slip, or rings up."""
+"""The page with a resident's history: her voices, visits, hours and meetings."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The door: signing in with a password and a phone, and signing out."""
+"""Signing in with a password and a second factor, and signing out."""
 
 from __future__ import annotations
 

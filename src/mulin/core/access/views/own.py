@@ -1,4 +1,4 @@
-"""One's own: who looked at my data, and who stands in for me while I am away."""
+"""Pages for one's own access log and for naming a stand-in."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is on paper and opens the door: the neighbour card of a resident, the one-time link of a unit.
+"""Signing in with a neighbour card or a one-time link.
 
 A token in an address is moved into the session (as its MAC) and the address is cleaned at once, so that it stays in
 no history and no picture of the screen.

@@ -1,4 +1,4 @@
-"""What people get to read before: material to the items, and the notice with the proof that it hung."""
+"""Publishing the material of agenda items, and the notice with the proof that it was posted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who came, who went, who came back."""
+"""Signing in, leaving and returning at a meeting."""
 
 from __future__ import annotations
 

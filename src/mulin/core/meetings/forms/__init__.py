@@ -1,1 +1,1 @@
-"""What is typed about meetings, and what is wrong with it in plain words."""
+"""Forms of meetings."""

@@ -1,4 +1,4 @@
-"""What is typed to call a meeting: what kind, when, where, about what."""
+"""Forms for calling a meeting: kind, time, room, agenda."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is typed between the call and the meeting: who is entitled, who is asked to come, material, the notice."""
+"""Forms for preparing a meeting: who is entitled, who is invited, material, the notice."""
 
 from __future__ import annotations
 

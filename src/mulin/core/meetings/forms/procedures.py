@@ -1,4 +1,4 @@
-"""Another version of a procedure, as it is typed."""
+"""The form for a new version of a procedure."""
 
 from __future__ import annotations
 

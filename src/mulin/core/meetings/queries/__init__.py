@@ -1,4 +1,4 @@
-"""Asking about meetings. Reads never open a transaction."""
+"""Queries about meetings. Reads never open a transaction."""
 
 from mulin.core.meetings.queries.course import course
 from mulin.core.meetings.queries.listing import (

@@ -1,4 +1,4 @@
-"""How a meeting stands against its procedure, from its entries."""
+"""Whether a meeting meets its procedure, computed from its entries."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What may follow what in a meeting, and what a procedure wants of it: pure functions of plain values.
+"""The transitions of a meeting and the demands of its procedure, as pure functions.
 
 `step` and `fold` are the only place that knows what may follow what. An action asks before it writes, and
 `mulin verify` asks again for every entry ever written: both must agree. `why` says what speaks against an act.

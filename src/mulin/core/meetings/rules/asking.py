@@ -1,4 +1,4 @@
-"""What every step of a meeting asks first."""
+"""Checks that all steps of a meeting share."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Days and times of the neighbourhood as meetings say them."""
+"""Formatting the local days and times of meetings."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What every page of the desk asks first: who looks, which meeting, and whether she keeps it."""
+"""What the staff pages of meetings share: finding the meeting, and checking that the viewer keeps it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tables of `places`: the tree, what one walks on, and what one walks to."""
+"""Models of places: the tree, the path network and facilities."""
 
 from mulin.core.places.models.facilities import Facility, Need, StepFree
 from mulin.core.places.models.tree import LEVEL, Estate, Kind, Place

@@ -1,4 +1,4 @@
-"""What one walks to: everyday needs, and the places that meet them."""
+"""Models of everyday needs, and of the facilities that meet them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What one walks on: the ways as they were mapped, and what people on the spot know better."""
+"""Models of the path network and of local corrections to it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What people have built."""
+"""Motifs of things that people have built."""
 
 from __future__ import annotations
 
