@@ -22,6 +22,7 @@ MODULES = {
     "mulin.apps.deliberation.holdings": "personal_data",
     "mulin.apps.deliberation.keeping": "retention",
     "mulin.apps.deliberation.telling": "entry_text",
+    "mulin.apps.election.desk.keeping": "overview",
     "mulin.apps.nearby.holdings": "personal_data",
     "mulin.apps.nearby.telling": "entry_text",
     "mulin.apps.press.findable": "search",

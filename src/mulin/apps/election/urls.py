@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.apps.election.desk import day, keeping, people
+from mulin.apps.election.desk import day, overview, people
 from mulin.apps.election.views import counting, paper, public
 
 app_name = "election"
@@ -21,10 +21,10 @@ urlpatterns = [
     path("count/worker.js", counting.worker, name="worker"),
     path("count/<uuid:uuid>/", counting.seat, name="seat"),
     path("count/<uuid:uuid>/who/", counting.who, name="who"),
-    path("desk/elections/", keeping.desk, name="desk"),
-    path("desk/elections/new/", keeping.new, name="new"),
-    path("desk/elections/rules/<slug:code>/", keeping.change_rules, name="change_rules"),
-    path("desk/elections/<str:number>/", keeping.keep, name="keep"),
+    path("desk/elections/", overview.desk, name="desk"),
+    path("desk/elections/new/", overview.new, name="new"),
+    path("desk/elections/rules/<slug:code>/", overview.change_rules, name="change_rules"),
+    path("desk/elections/<str:number>/", overview.keep, name="keep"),
     path("desk/elections/<str:number>/register/", people.voters_list, name="register"),
     path("desk/elections/<str:number>/register/many/", people.many, name="many"),
     path("desk/elections/<str:number>/register/<uuid:uuid>/", people.voter, name="voter"),
