@@ -49,7 +49,6 @@ TRANSFERS: dict[str, Kind] = {
     "repay": Kind(PERSON, DEBT, reversible=False),
     "writeoff": Kind(ISSUE, PERSON, approval=True, reversible=False),
 }
-DERIVED = frozenset({"surplus", "debt", "reversal"})  # rows the engine writes itself
 SECOND_STEPS = {"settle": "settled", "void": "voided", "expire": "expired"}
 ACCOUNT_COMMANDS = frozenset({"open", "limits", "freeze", "thaw", "close"})
 CREDITS_WITH_SURPLUS = frozenset({"earn", "exchange"})

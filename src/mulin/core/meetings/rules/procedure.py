@@ -27,7 +27,6 @@ ELIGIBLE: Mapping[str, frozenset[str]] = {
     "party": frozenset({"party"}),
     "affected": frozenset({"affected"}),
 }
-BASES = ("present", "entitled", "cast", "returned")
 CHANNELS = ("hand", "paper", "secret")
 PHASES = ("talk", "decide", "appraise", "")
 PURPOSES = ("inform", "hear", "decide", "evaluate")
