@@ -44,6 +44,9 @@ def test_hours_are_read_and_kept_in_one_form(written: str, kept: str) -> None:
     [
         ("每天 8-20 点；周日 9-12 点", "Mo-Sa 08:00-20:00; Su 09:00-12:00"),
         ("Mo-Su 08:00-20:00; Su 09:00-12:00; We off", "Mo-Tu,Th-Sa 08:00-20:00; Su 09:00-12:00"),
+        ("周日 9-12 点，每天 8-20 点", "Mo-Sa 08:00-20:00; Su 09:00-12:00"),
+        ("工作日 8-12，14-17，周五下午休息", "Mo-Th 08:00-12:00,14:00-17:00; Fr 08:00-12:00"),
+        ("周末 8-12，14-17；周日上午不开", "Sa 08:00-12:00,14:00-17:00; Su 14:00-17:00"),
         ("每天8点到20点，周日休息", "Mo-Sa 08:00-20:00"),
         ("周二至周日 9:00-17:00（周一闭馆）", "Tu-Su 09:00-17:00"),
         ("周一休息，9:00-17:00", "Tu-Su 09:00-17:00"),
@@ -64,6 +67,7 @@ def test_a_later_rule_wins_and_days_may_be_closed(written: str, kept: str) -> No
     ("written", "kept"),
     [
         ("周一至周五 上午8-12点；下午1-5点", "Mo-Fr 08:00-12:00,13:00-17:00"),
+        ("工作日 8:00-12:00；每天 14:00-17:00", "Mo-Fr 08:00-12:00,14:00-17:00; Sa-Su 14:00-17:00"),
         ("周一 8:00-12:00；周一 14:00-17:00", "Mo 08:00-12:00,14:00-17:00"),
         ("周一至周三上午8-12点；周二下午2-5点", "Mo,We 08:00-12:00; Tu 08:00-12:00,14:00-17:00"),
     ],
@@ -77,6 +81,15 @@ def test_a_rule_for_the_same_days_or_the_afternoon_adds(written: str, kept: str)
 @pytest.mark.parametrize("written", ["工作日 9点半到5点", "8点-8点", "8点半-11点半，1点-5点", "晚上8点到2点"])
 def test_a_time_of_two_meanings_is_asked_about(written: str) -> None:
     with pytest.raises(Refusal, match="分不清是上午还是下午"):
+        read(written)
+
+
+@pytest.mark.parametrize(
+    "written",
+    ["8:00-20:00，周日下午休息", "周五下午休息，8-12，14-17", "8-12，周日晚上不开", "8-12，14-17，周五下午、周六休息"],
+)
+def test_half_a_day_off_does_not_close_the_whole_day(written: str) -> None:
+    with pytest.raises(Refusal, match="开放时间"):
         read(written)
 
 

@@ -72,11 +72,13 @@ class _Reader:
         self.holiday = self.span = self.next = self.but = False
         self.half, self.before = "", list[int]()  # the half of the day that is spoken of; the days of the last rule
         self.afternoon = False  # the times that are waiting were said to be in the afternoon
+        self.daily = False  # the days that are waiting were called 每天
 
     def settle(self) -> None:
         """Give the times to the days; without days to those just spoken of, else to all.
 
         A later rule wins. It only adds to what was said before where it is for the same days, or for an afternoon.
+        每天 adds too, and leaves alone the days whose own hours it would overwrite.
         """
         if len(self.times) % 2 or not self.times or self.holiday:
             raise _Wrong
@@ -84,9 +86,11 @@ class _Reader:
         days = self.days or self.before or [day for day in range(7) if day not in self.shut]
         known = {slot for day in days for slot in self.week[day]}
         apart = all(end <= begin or stop <= start for begin, stop in known for start, end in slots)
-        adds = apart and (self.afternoon or not self.days or set(days) == set(self.before))
+        adds = apart and (self.afternoon or self.daily or not self.days or set(days) == set(self.before))
         if not self.days and self.before and not apart:
             raise _Wrong
+        if self.daily and not adds:
+            days = [day for day in days if day not in self.named] or days
         self._say(days, slots, adds=adds)
 
     def _say(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
@@ -95,7 +99,7 @@ class _Reader:
             self.named.add(day)
             (self.shut.discard if slots else self.shut.add)(day)
         self.before = list(days) if slots else []
-        self.days, self.times, self.half, self.afternoon = [], [], "", False
+        self.days, self.times, self.half, self.afternoon, self.daily = [], [], "", False, False
 
     def end(self) -> None:
         """Nothing follows."""
@@ -149,15 +153,27 @@ class _Reader:
             self.holidays, self.holiday = not closed, False
         if self.days and not closed:
             raise _Wrong
-        if self.days:
+        if self.days and self.half:
+            self._close_half()
+        elif self.days:
             self._say(self.days, set())
         self.but = False
+
+    def _close_half(self) -> None:
+        """周五下午休息 leaves the morning open; hours that run through noon do not say when that ends."""
+        day, *more = self.days  # of 周五下午、周六休息 only the first is a half
+        early = {slot for slot in self.week[day] if slot[0] < NOON}
+        if more or self.half not in {"上午", "下午"} or not self.week[day] or any(end > NOON for _start, end in early):
+            raise _Wrong
+        self.week[day] = early if self.half == "下午" else self.week[day] - early
+        self._say([], set())
 
     def _day(self, text: str) -> None:
         if self.times:  # the next days begin without a mark between
             self.settle()
         if text in _SETS:
             every = len(_SETS[text]) == len(self.week)  # 周一休息，每天 9-17
+            self.daily |= every
             self.days += [day for day in _SETS[text] if not (every and day in self.shut)]
         elif text[:2] in {"其余", "其他"}:
             self.days = [day for day in range(7) if day not in self.named]
