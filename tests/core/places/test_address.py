@@ -16,13 +16,17 @@ from mulin.core.places.address import Address, number, parse
         "3#201",
         "第3幢201户",
         "03-0201",
+        "3幢2楼201室",
+        "3号楼二层201",
     ],
 )
 def test_the_ways_people_write_one_door(text):
     assert parse(text) == Address("3", "201")
 
 
-@pytest.mark.parametrize("text", ["3栋2单元201", "3-2-201", "３栋２单元－２０１室", "三栋二单元二百零一"])
+@pytest.mark.parametrize(
+    "text", ["3栋2单元201", "3栋2单元2楼201", "3-2-201", "３栋２单元－２０１室", "三栋二单元二百零一"]
+)
 def test_with_a_unit(text):
     assert parse(text) == Address("3", "201", "2")
     assert parse(text).code == "2-201"
@@ -41,7 +45,7 @@ def test_a_compound_may_stand_in_front():
     assert parse("二〇二五小区3-201").compound == "二〇二五小区"
 
 
-@pytest.mark.parametrize("text", ["12幢", "12", "第十二号楼"])
+@pytest.mark.parametrize("text", ["12幢", "12", "12幢3楼", "第十二号楼"])
 def test_a_building_alone(text):
     assert parse(text) == Address("12")
 
@@ -55,6 +59,11 @@ def test_letters_of_buildings(text):
     "text", ["", "   ", "随便写的", "--", "👵", "3-", "𠮷", "张三家隔壁那家", "123456-1", "x" * 500, "1" * 500]
 )
 def test_what_is_no_address(text):
+    assert parse(text) is None
+
+
+@pytest.mark.parametrize("text", ["3幢2楼1号", "3幢2楼301"])
+def test_a_floor_that_the_number_does_not_repeat_is_no_entrance(text):
     assert parse(text) is None
 
 

@@ -28,6 +28,7 @@ _DOOR = re.compile(
 _WHOLE = re.compile(
     rf"(?P<compound>(?:.*?[^0-9a-z-])??)(?:(?<=[^0-9a-z-])-)?第?(?P<building>{_NUMBER})(?:{_BUILDING})?"
 )
+_FLOOR = re.compile(rf"(?:(?<=[幢栋棟座元])|(?<=号楼))-?第?(?P<floor>{_NUMBER})[楼层](?:-?(?P<door>{_NUMBER})|$)")
 _REGISTERED = re.compile(
     r"(?P<building>\d{1,5}[A-Za-z]?)(?P<what>幢|栋|号楼|组|队)(?:(?P<unit>\w{1,5})单元)?(?:(?P<door>[0-9A-Za-z-]+)[号室]?)?"
 )
@@ -82,6 +83,10 @@ def parse(text: str) -> Address | None:
     written = name_key(_BESIDE.sub("", _BETWEEN.sub("-", plain(text))))
     for words, sign in _WORDS:
         written = words.sub(sign, written)
+    if floor := _FLOOR.search(written):
+        if floor["door"] and number(floor["door"])[:-2] != number(floor["floor"]):
+            return None  # 3幢2楼1号 is 201 in some houses, and 1 in others
+        written = written[: floor.start()] + (floor["door"] or "") + written[floor.end() :]
     found = _DOOR.fullmatch(written) or _WHOLE.fullmatch(written)
     if found is None:
         return None

@@ -15,12 +15,15 @@ from mulin.core.places.queries import by_address, communities, full_address
 
 AROUND = 10_000  # units of 1e-7 degree: about a hundred metres
 _BESIDE = re.compile(r"(?:的?(?:门口|门前|楼下|楼道里?|楼顶|电梯里?))$")  # still that house
+_FLOOR = re.compile(r"\s*[\d一二三四五六七八九十]+\s*楼\s*")  # 三楼 does not say of which house
 
 
 def spot_named(community: str, text: str) -> Place | None:
     """The yard, house or door that words mean, below the path of a community: 3幢门口 is 3幢; None for other words."""
     written = dict.fromkeys((text, _BESIDE.sub("", text)))
-    return next((found for one in written if one.strip() and (found := by_address(community, one))), None)
+    found = next((found for one in written if one.strip() and (found := by_address(community, one))), None)
+    floor = any(map(_FLOOR.fullmatch, written))
+    return None if found and floor and not _FLOOR.fullmatch(found.name) else found
 
 
 def beside(point: Point) -> str:
