@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from django.utils import translation
 
-from mulin.project.imports.fields import FACILITIES, PEOPLE, Field, guess
+from mulin.project.imports.fields import FACILITIES, PEOPLE, VOICES, Field, doubted, guess
 from mulin.project.imports.lists import KINDS, Kind
-from mulin.project.spreadsheet import Cell
+from mulin.project.spreadsheet import Cell, read
 
 YEAR, COMMUNITY = (next(one for one in PEOPLE if one.code == code) for code in ("birth_year", "community"))
 WHEELS = next(one for one in FACILITIES if one.code == "step_free")
@@ -25,7 +25,7 @@ def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: Kind, printed: str, 
 
 
 @pytest.mark.parametrize(
-    ("field", "text", "read"),
+    ("field", "text", "kept"),
     [
         (YEAR, "不详", ""),
         (YEAR, "-", ""),
@@ -36,11 +36,37 @@ def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: Kind, printed: str, 
         (WHEELS, "无", "无"),
     ],
 )
-def test_a_word_for_nothing_is_an_empty_cell_where_it_can_mean_nothing_else(field: Field, text: str, read: str) -> None:
-    assert field.cell(Cell(text)).text == read
+def test_a_word_for_nothing_is_an_empty_cell_where_it_can_mean_nothing_else(field: Field, text: str, kept: str) -> None:
+    assert field.cell(Cell(text)).text == kept
 
 
 def test_a_number_that_a_program_wrote_with_a_point_is_whole() -> None:
     building = next(one for one in PEOPLE if one.code == "building")
     assert [building.cell(Cell(text)).text for text in ("88.0", "3.10", "88")] == ["88", "3.10", "88"]
     assert YEAR.cell(Cell("1944.0")).text == "1944.0"  # read by its own rule
+
+
+@pytest.mark.parametrize(
+    ("fields", "heads", "mapped"),
+    [
+        (PEOPLE, "姓名,电话（紧急联系人）,出生年份(配偶)", {"name": 0}),
+        (PEOPLE, "姓名,紧急联系人,与本人关系,联系电话", {"name": 0}),
+        (PEOPLE, "姓名,联系电话,网格员,联系电话", {"name": 0, "phone": 1}),
+        (PEOPLE, "姓名,配偶,本人电话", {"name": 0, "phone": 2}),
+        (PEOPLE, "姓名,地址（户籍）,现住址", {"name": 0, "door": 2}),
+        (PEOPLE, "姓名,门牌,紧急联系人,\n,,姓名,电话", {"name": 0, "door": 1}),
+        (PEOPLE, "姓名,居委会,组别,门牌号", {"name": 0, "community": 1, "building": 2, "door": 3}),
+        (VOICES, "内容（答复）,时间（办结）,承办人,联系电话", {}),
+        (VOICES, "诉求内容,承办人,来电号码", {"words": 0, "phone": 2}),
+        (VOICES, "时间,来电人,办理情况,\n,,单位,内容", {"time": 0, "user": 1}),
+    ],
+)
+def test_a_column_about_somebody_else_is_not_read(
+    fields: tuple[Field, ...], heads: str, mapped: dict[str, int]
+) -> None:
+    sheet = read(f"{heads}\n1,1,1,1\n".encode())
+    assert guess(fields, sheet.head) == mapped
+
+
+def test_members_beside_the_head_of_a_household_are_asked_about() -> None:
+    assert doubted(PEOPLE, ("户主", "家庭成员", "门牌")) == {"name": ("户主", "家庭成员")}

@@ -12,6 +12,7 @@ from mulin.project.imports.fields import guess
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.imports.plan import Plan
+from mulin.project.imports.points import named
 from mulin.project.spreadsheet import read
 from tests.browsers import signed_in
 from tests.world import NOON, World, build
@@ -58,6 +59,15 @@ def test_latitude_and_longitude_the_wrong_way_round_are_named(world: World) -> N
     plan = run(LIST.replace("30.001,120.002", "120.002,30.001"))
     assert [(one.line, one.column) for one in plan.problems] == [(2, "纬度")]
     assert "写反了" in plan.problems[0].what
+
+
+def test_a_head_may_say_which_map_the_points_come_from() -> None:
+    heads = [("纬度（高德）", "经度（高德）"), ("百度坐标",), ("百度评分", "纬度"), ("高德坐标", "百度坐标")]
+    assert [named(head) for head in heads] == ["gcj02", "bd09", "", ""]
+
+
+def test_a_point_of_noughts_is_none(world: World) -> None:
+    assert ["请写经度和纬度" in one.what for one in run(LIST.replace("30.001,120.002", "0,0")).problems] == [True]
 
 
 def test_points_of_a_map_app_are_put_right(world: World) -> None:

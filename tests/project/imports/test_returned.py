@@ -48,6 +48,11 @@ def test_a_formula_goes_back_as_words():
     assert book.active["B2"].data_type == "s"
 
 
+def test_examples_of_an_office_are_not_read():
+    sheet = without_reasons(read("序号,姓名\n例,张三\n示例,李四\n,王五（样例）\n1,李建国\n".encode()))
+    assert [line.cells[1].text for line in sheet.lines] == ["李建国"]
+
+
 def test_examples_of_the_empty_list_are_not_read():
     sheet = without_reasons(read("姓名,门牌\n例：王桂芳,3-201\n李建国,3-202\n".encode()))
     assert [line.cells[0].text for line in sheet.lines] == ["李建国"]

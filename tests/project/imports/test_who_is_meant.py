@@ -238,7 +238,8 @@ def test_two_entrances_do_not_share_a_door_registered_without_one(town: Street) 
 
 def test_a_word_in_place_of_a_name_is_not_registered(town: Street) -> None:
     wrong = ["空置", "无", "同上", "〃", "—", "13800001234", "张三和李四", "3幢", "王\x1b[31m芳"]
-    names = [*wrong, "张无忌", "王和林", "李和平", "释空"]
+    wrong += ["其中党员1人", "填表人：张三", "2026年12月1日", "（公章）", "本表一式两份", "王*芳", "王芳13800001234"]
+    names = [*wrong, "张无忌", "李公章", "王和林", "李和平", "释空"]
     plan = run("姓名,门牌\n" + "".join(f"{name},3-201\n" for name in names), town.gh)
     assert [names[one.line - 2] for one in plan.problems] == wrong
 
@@ -252,6 +253,32 @@ def test_who_the_list_calls_dead_or_gone_is_not_registered(town: Street) -> None
         (4, "这一行写着“迁出”"),
     ]
     assert plan.new == 2
+
+
+def test_death_is_read_in_a_longer_remark_and_in_a_column_of_its_own(town: Street) -> None:
+    gone = ["2025年3月去世，已销户,,", "已去世（2024）,,", "已搬至杭州,,", ",是,", ",,2025-03-01"]
+    rows = [*gone, "老伴，2020年去世,否,无", "注销了低保,,"]
+    plan = run("姓名,备注,是否死亡,迁出日期\n" + "".join(f"孙{at},{row}\n" for at, row in enumerate(rows)), town.gh)
+    assert [rows[one.line - 2] for one in plan.problems if "已经离开的人" in one.what] == gone
+
+
+def test_what_cannot_be_meant_as_it_stands_is_sent_back(town: Street) -> None:
+    for text, words in (
+        ("姓名,生产队,门牌号\n孙一,4,3", "没有楼栋"),
+        ("姓名,楼栋,楼层,房号\n孙一,3,2,01\n孙二,3,2,202", "没有带楼层"),
+        ("姓名,门牌\n孙一,2025/3/12", "也许是 3-12"),
+        ("姓名,出生年份\n孙一,1905-04-27", "变成了日期"),  # 1944 in a cell that shows dates
+    ):
+        assert [words in one.what for one in run(text, town.gh).problems] == [True], text
+
+
+def test_rows_without_a_door_among_others_are_told() -> None:
+    def told(text: str) -> list[str]:
+        sheet, kind = read(text.encode()), KINDS["people"]
+        return kind.remarks(sheet, guess(kind.fields, sheet.head))
+
+    assert told("门牌,姓名\n3-201,孙一\n,孙二\n,孙三\n")[0].startswith("2 行没有写门牌（第一处在第 3 行）")
+    assert told("门牌,姓名\n,孙一\n") == told("姓名,电话\n孙一,\n") == told("门牌,姓名\n3-201,孙一\n") == []
 
 
 def test_members_are_read_and_not_the_head_of_their_household(town: Street) -> None:

@@ -14,35 +14,18 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.places.normal import name_key
+from mulin.project.imports.whose import ASIDE, FORMER_HOMES, HANDLERS, RELATIVES, is_anothers
 
 if TYPE_CHECKING:  # the reader finds column heads by the names that stand here
     from mulin.project.spreadsheet import Cell, Sheet
 
-_ASIDE = re.compile(r"[（(【\[](.*?)[)）】\]]", re.DOTALL)
 _HINT = re.compile(r"(?:（写法：| \(what to write: ).*", re.DOTALL)
 _SIGNS = re.compile(r"[*＊★※:：/、\s]+")
-_NOTHING = frozenset(
-    (
-        "-",
-        "--",
-        "—",
-        "——",
-        "－",
-        "/",
-        "\\",
-        "无",
-        "暂无",
-        "没有",
-        "不详",
-        "未知",
-        "不清楚",
-        "n/a",
-        "na",
-        "nan",
-        "null",
-        "none",
-    )
-)  # what lists say where they know nothing
+_NOTHING = frozenset((
+    "-", "--", "—", "——", "－", "/", "\\", "无", "暂无", "没有", "不详", "未知", "不清楚",
+    "n/a", "na", "nan", "null", "none",
+))  # fmt: skip
+_RIVALS = dict.fromkeys(("户主", "户主姓名"), ("家庭成员", "成员"))  # a row for each member, or one for the household
 
 
 @dataclass(frozen=True)
@@ -54,6 +37,7 @@ class Field:
     What is not `may_lack` is never left empty by a word like 无: there it would mean another thing.
     What is `alone` is guessed only where no second column has any of its names.
     What is not `offered` is read where a list has it, but has no column in the empty list that the desk hands out.
+    `others` are words that make a column of its name somebody else's (`whose.py`); such a column is not guessed.
     """
 
     code: str
@@ -65,6 +49,7 @@ class Field:
     numbered: bool = False
     may_lack: bool = True
     alone: bool = False
+    others: str = ""
 
     @cached_property
     def keys(self) -> tuple[str, ...]:
@@ -107,34 +92,49 @@ _DOOR = (
     "门牌", "门牌号", "门牌号码", "住址", "地址", "家庭住址", "家庭地址", "现住址", "现住地址", "居住地址",
     "现居住地址", "详细地址", "楼栋房号", "房号", "房间号", "室号", "室", "户号", "号", "door", "address",
 )  # fmt: skip
+_GROUP = ("组", "组别", "小组", "所在组")
 _BUILDING = (
-    "楼栋", "楼栋号", "楼幢", "楼号", "幢", "幢号", "栋", "栋号", "组", "村民组", "村民小组", "building",
+    "楼栋", "楼栋号", "楼幢", "楼号", "幢", "幢号", "栋", "栋号", "幢数", "栋数", *_GROUP, "村民组", "村民小组",
+    "building",
+)  # fmt: skip
+_COMMUNITY = (
+    "社区", "村", "所属社区", "所在社区", "所在村", "社区(村)", "社区或村", "社区名称", "社区代号", "所属村", "行政村",
+    "村居", "居委会", "村委会", "community",
 )  # fmt: skip
 _MEMBER = ("成员姓名", "家庭成员姓名", "人员姓名", "本人姓名")  # before 户主, which such lists repeat in every row
 _WHO: tuple[Field, ...] = (
-    Field("name", _("姓名"), ("姓名", "名字", "居民姓名", *_MEMBER, "户主姓名", "户主", "name"), required=True),
     Field(
-        "community",
-        _("社区或村"),
-        ("社区", "村", "所属社区", "所在社区", "所在村", "社区(村)", "社区或村", "社区名称", "社区代号", "community"),
-        may_lack=False,
+        "name",
+        _("姓名"),
+        ("姓名", "名字", "居民姓名", *_MEMBER, "户主姓名", "户主", "name"),
+        required=True,
+        others=RELATIVES,
     ),
+    Field("community", _("社区或村"), _COMMUNITY, may_lack=False),
     Field("compound", _("小区"), ("小区", "小区名称", "自然村", "compound"), offered=False),
     Field("building", _("楼栋或组"), _BUILDING, numbered=True, offered=False),
     Field("unit", _("单元"), ("单元", "单元号", "unit"), offered=False),
-    Field("door", _("门牌"), _DOOR, numbered=True),
+    Field("door", _("门牌"), _DOOR, numbered=True, others=FORMER_HOMES),
     Field(
         "phone",
         _("电话"),
         ("电话", "手机", "手机号", "手机号码", "电话号码", "联系电话", "联系方式", "本人电话", "phone"),
         identifier=True,
+        others=RELATIVES,
     ),
     Field(
         "birth_year",
         _("出生年份"),
         ("出生年份", "出生年", "生年", "出生年月", "出生日期", "出生年月日", "出生", "生日", "birth_year"),
+        others=RELATIVES,
     ),
-    Field("id_card", _("身份证号"), ("身份证号", "身份证号码", "身份证", "公民身份号码", "证件号码"), offered=False),
+    Field(
+        "id_card",
+        _("身份证号"),
+        ("身份证号", "身份证号码", "身份证", "公民身份号码", "证件号码"),
+        offered=False,
+        others=RELATIVES,
+    ),
     Field("same", _("同一位"), ("同一位", "是不是同一位", "同一人"), offered=False),
 )
 PEOPLE: tuple[Field, ...] = (
@@ -189,16 +189,17 @@ _TICKETS = (
     "事件编号", "流水号", "单号", "编号", "message_id", "id", "序号",
 )  # fmt: skip
 VOICES: tuple[Field, ...] = (
-    Field("words", _("说了什么"), _WORDS, required=True, alone=True),
+    Field("words", _("说了什么"), _WORDS, required=True, alone=True, others=HANDLERS),
     Field("title", _("标题"), ("诉求标题", "工单标题", "留言主题", "标题", "主题", "title")),
     Field(
         "day",
         _("哪一天"),
         ("来电日期", "反映日期", "诉求日期", "留言日期", "受理日期", "登记日期", "日期", "哪一天", "day"),
+        others=HANDLERS,
     ),
-    Field("time", _("什么时候说的"), _TIMES),
-    Field("user", _("怎么称呼"), _CALLERS),
-    Field("phone", _("电话"), _NUMBERS),
+    Field("time", _("什么时候说的"), _TIMES, others=HANDLERS),
+    Field("user", _("怎么称呼"), _CALLERS, others=HANDLERS),
+    Field("phone", _("电话"), _NUMBERS, others=HANDLERS),
     Field(
         "community",
         _("社区或村"),
@@ -219,7 +220,11 @@ VOICES: tuple[Field, ...] = (
     Field("number", _("台账号"), ("台账号",), offered=False),  # a list that was saved here
 )
 _RESIDENT = tuple(  # who is meant; a group on these lists may be a group of helpers
-    replace(one, heads=tuple(head for head in one.heads if head != "组"), offered=one in _WHO[:2] or one.code == "door")
+    replace(
+        one,
+        heads=tuple(head for head in one.heads if head not in _GROUP),
+        offered=one in _WHO[:2] or one.code == "door",
+    )
     for one in _WHO
 )
 HELPERS: tuple[Field, ...] = (
@@ -246,28 +251,12 @@ _OWNER = Field(
     "owner", _("所属组织"), ("所属组织", "产权单位", "权属单位", "出租方", "发包方", "甲方", "所属村", "owner")
 )
 _STARTS = (
-    "起始日期",
-    "开始日期",
-    "起租日期",
-    "起租日",
-    "合同起始日期",
-    "合同开始日期",
-    "开始时间",
-    "租期起",
-    "starts_on",
-)
+    "起始日期", "开始日期", "起租日期", "起租日", "合同起始日期", "合同开始日期", "开始时间", "租期起", "starts_on",
+)  # fmt: skip
 _ENDS = (
-    "终止日期",
-    "结束日期",
-    "到期日期",
-    "到期日",
-    "截止日期",
-    "合同终止日期",
-    "合同到期日期",
-    "结束时间",
-    "租期止",
+    "终止日期", "结束日期", "到期日期", "到期日", "截止日期", "合同终止日期", "合同到期日期", "结束时间", "租期止",
     "ends_on",
-)
+)  # fmt: skip
 _RENTS = ("年租金", "租金", "年承包金", "承包金", "首年租金", "每年租金", "月租金", "rent")
 ASSETS: tuple[Field, ...] = (
     Field("code", _("资产编号"), ("资产编号", "资产编码", "资产代码", "卡片编号", "编号", "code"), numbered=True),
@@ -345,7 +334,7 @@ def head_key(head: str) -> str:
     >>> head_key("* 姓 名\n（必填）："), head_key("社区(村)")
     ('姓名', '社区')
     """
-    return name_key(_SIGNS.sub("", _ASIDE.sub("", without_hint(head))) or head)
+    return name_key(_SIGNS.sub("", ASIDE.sub("", without_hint(head))) or head)
 
 
 @cache
@@ -357,13 +346,15 @@ def known_heads() -> frozenset[str]:
 
 def _columns(fields: tuple[Field, ...], head: tuple[str, ...]) -> dict[str, list[int]]:
     """The columns that are called like a field; of several the one that has nothing more to its name."""
-    keys = [head_key(name) for name in head]
+    keys, bare = [head_key(name) for name in head], [without_hint(name) for name in head]
     found: dict[str, list[int]] = {}
     taken: set[int] = set()
     for field in fields:
         for wanted in [field.keys] if field.alone else [(name,) for name in field.keys]:
             columns = [index for index, key in enumerate(keys) if key in wanted and index not in taken]
-            plain = [index for index in columns if all("填" in aside for aside in _ASIDE.findall(head[index]))]
+            columns = [index for index in columns if not is_anothers(bare, index, field.others)]
+            columns += [index for index, key in enumerate(keys) if columns and key in _RIVALS.get(wanted[0], ())]
+            plain = [index for index in columns if all("填" in aside for aside in ASIDE.findall(head[index]))]
             if columns:
                 found[field.code] = plain if len(plain) == 1 else columns
                 taken.update(found[field.code])

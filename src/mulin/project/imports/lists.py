@@ -17,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.project.collecting import seldom_collecting
-from mulin.project.imports import collective, history
+from mulin.project.imports import collective, history, people
 from mulin.project.imports.books import BooksImport
 from mulin.project.imports.care import HelpersImport, HomesImport
 from mulin.project.imports.facilities import FacilitiesImport
@@ -41,7 +41,7 @@ from mulin.project.imports.fields import (
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.logins import LoginsImport
 from mulin.project.imports.models import Import
-from mulin.project.imports.people import PeopleImport, hidden_phones
+from mulin.project.imports.people import PeopleImport
 from mulin.project.imports.places import PlacesImport
 from mulin.project.imports.plan import Plan, Problem, Progress, missing
 from mulin.project.imports.units import UnitsImport
@@ -87,7 +87,7 @@ KINDS = {
     kind.code: kind
     for kind in (
         Kind("places", _("地方名单"), "places.edit", PLACES, PlacesImport, points=True),
-        Kind("people", _("居民名单"), "people.edit", PEOPLE, PeopleImport, batch=1000, remarks=hidden_phones),
+        Kind("people", _("居民名单"), "people.edit", PEOPLE, PeopleImport, batch=1000, remarks=people.remarks),
         Kind("units", _("单位名单"), "places.edit", UNITS, UnitsImport),
         Kind("logins", _("登录名单"), "access.manage", LOGINS, LoginsImport),
         Kind("helpers", _("帮扶人名单"), "care.work", HELPERS, HelpersImport),

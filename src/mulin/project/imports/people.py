@@ -30,7 +30,26 @@ from mulin.project.spreadsheet import Sheet
 AT_ONCE = 2000  # rows written at a time: each needs much memory until it is stored
 
 
-def hidden_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
+def remarks(sheet: Sheet, mapped: Mapped) -> list[str]:
+    """What has to be said about a whole list before it comes in."""
+    return [*_hidden_phones(sheet, mapped), *_missing_doors(sheet, mapped)]
+
+
+def _missing_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
+    """That a door is not carried down to the next rows: merged cells are empty ones once a list is saved as CSV."""
+    columns = [mapped[code] for code in ("building", "door") if code in mapped]
+    lines = [line.number for line in sheet.lines if not any(line.cells[column].text for column in columns)]
+    if len(lines) in {0, len(sheet.lines)}:
+        return []
+    said = ngettext(
+        "%(n)s 行没有写门牌（第一处在第 %(line)s 行），新登记的人只记到社区（村）。和上一行是一家的，请每一行都写上。",
+        "%(n)s 行没有写门牌（第一处在第 %(line)s 行），新登记的人只记到社区（村）。和上一行是一家的，请每一行都写上。",
+        len(lines),
+    )
+    return [said % {"n": len(lines), "line": lines[0]}]
+
+
+def _hidden_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
     """That masked telephones are not read: whoever is new has none until somebody writes it down."""
     if "phone" not in mapped:
         return []

@@ -16,6 +16,7 @@ from mulin.project.imports.plan import Wrong
 from mulin.project.spreadsheet import Sheet
 
 _PAIR = re.compile(r"\s*([-+\d.]+)\s*[,，;；、\s]\s*([-+\d.]+)\s*")
+_MAPS = {"高德": Coordinates.GCJ02, "腾讯": Coordinates.GCJ02, "百度": Coordinates.BD09}
 EAST = (73 * E7, 136 * E7)  # longitudes of China; its latitudes are smaller than any of them
 
 
@@ -40,7 +41,7 @@ def read_point(lat: str, lon: str, coordinates: str) -> Point | None:
     if _is_east(lat) and not _is_east(lon):
         raise Wrong("lat", _("纬度和经度好像写反了：%(lat)s 是经度。") % {"lat": lat})
     north, east = geometry.e7(lat, 90), geometry.e7(lon, 180)
-    return to_wgs84(east, north, coordinates)
+    return to_wgs84(east, north, coordinates) if north or east else None  # exports write 0, 0 where they know none
 
 
 def named(heads: tuple[str, ...]) -> str:
@@ -49,8 +50,10 @@ def named(heads: tuple[str, ...]) -> str:
     >>> named(("名称", "纬度（WGS-84）", "经度（WGS-84）")), named(("名称", "纬度", "经度"))
     ('wgs84', '')
     """
+    of_points = " ".join(head for head in heads if re.search("[经纬]度|坐标", head))
+    maps = {str(source) for name, source in _MAPS.items() if name in of_points}
     signs = re.sub(r"[^a-z0-9 ]", "", " ".join(heads).lower())
-    return next((str(source) for source in Coordinates if source in signs), "")
+    return next((str(source) for source in Coordinates if source in signs), maps.pop() if len(maps) == 1 else "")
 
 
 def first_point(sheet: Sheet, mapped: Mapped) -> dict[Coordinates, str]:

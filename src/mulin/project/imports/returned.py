@@ -24,7 +24,7 @@ from mulin.project.imports.plan import Problem
 from mulin.project.spreadsheet import Cell, Line, Sheet
 
 REASONS = "哪里不对"
-EXAMPLE = re.compile(r"例[：:]")
+EXAMPLE = re.compile(r"例[：:]|(?:例|示例|样例|例如|举例)$|.{1,10}[（(](?:例|示例|样例)[)）]$")
 EXCEL = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 WIDE = 60
 WRITTEN_BY_EXCEL = (b"PK", b"\xd0\xcf\x11\xe0", b"\x09\x08", b"<")  # the old forms and pages come back as XLSX

@@ -22,23 +22,31 @@ from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key, tidy
 from mulin.core.places.queries import COMMUNITIES, community_path
 from mulin.project.imports.atlas import Atlas, Home
-from mulin.project.imports.fields import PEOPLE, Mapped, head_key
+from mulin.project.imports.fields import PEOPLE, Mapped, head_key, unused
 from mulin.project.imports.plan import Row, Wrong
 from mulin.project.spreadsheet import Sheet
 
 _ADDRESS = ("community", "compound", "building", "unit", "door")
 _MOBILE = re.compile(r"1[3-9]\d{9}")
 _CARD = re.compile(r"\d{6}(\d{4})\d{7}[\dXx]|\d{6}(\d{2})\d{7}")
-_DATE = re.compile(r"\d{4}-(\d{2})-(\d{2})")
+_DATE = re.compile(r"(?:19|20)\d\d[-/](\d\d?)[-/](\d\d?)")
+_BARE_DOOR = re.compile(r"(\d+)[号室]?")
+_OF_BUILDINGS = re.compile(r".{0,3}[组队幢栋楼][号名别数]?")  # heads of columns
 _PEOPLE = re.compile(r"[\u4e00-\u9fff]{2,4}(?:\s*[、，,;；/&+\n]\s*[\u4e00-\u9fff]{2,4})+")
 _SURNAMES = "王李张刘陈杨赵黄周吴徐孙胡朱高林何郭马罗梁宋郑谢韩唐冯于董萧程曹袁邓许傅沈曾彭吕"
 _TWO = re.compile(rf"[{_SURNAMES}][\u4e00-\u9fff]{{1,2}}(?:\s+|[和与及])[{_SURNAMES}][\u4e00-\u9fff]{{1,2}}")
 # What rolls write for an empty flat or an unknown tenant, and numbers from another column
 _NO_NAME = re.compile(r"空[置房关户]?|无人?(?:居住)?|暂无|不详|未知|同上|出租|租[户客]|未入住|[-—–－/\\〃″.。…*\d\s]+")
+# What stands below a list: counts, who filled it in and when, where the seal goes
+_FOOT = re.compile(r"[:：]|\d\s*(?:[人户名](?![\u4e00-\u9fff])|年\s*\d)|盖章|签[章字名]|^[（(].*[)）]$|一式.份")
 _HEADING = re.compile(r"第?[一二三四五六七八九十\d]+(?:组|幢|栋|号楼|单元)")
 _CONTROL = re.compile(r"[\x01-\x08\x0e-\x1b\x7f]")
 # Said of the person herself; 老伴去世 is not
-_GONE = re.compile(r"(?:本人)?[已于\d年月日./\-\s]*(?:已故|亡故|病故|去世|过世|死亡|迁出|迁走|搬走|搬离|注销)[了。]*")
+_GONE = re.compile(
+    r"(?:本人)?[已于\d年月日./\-\s]*(?:因病)?"
+    r"(?:(?:已故|亡故|病故|病逝|去世|过世|死亡|迁出|迁走|搬走|搬离|注销|销户)+|[迁搬][至往]\w+)了?(?:[，,；;。\s（(].*)?"
+)
+_DEATH = re.compile(r"是否(?:死亡|去世|迁出|注销)|(?:死亡|去世|迁出|注销)(?:日期|时间|年月)")
 _STATE = re.compile(r"(?:人员|居民|居住|户籍|当前)?(?:状态|现状|情况|变动(?:情况|类型|原因)?)|备注|说明")
 _BRACKETS = re.compile(r"[（(](.*?)[)）]")
 _YES, _NO = {"是", "是同一位", "同一位", "同一人", "yes"}, {"不是", "否", "不", "另一位", "不是同一位", "no"}
@@ -71,6 +79,7 @@ class Reader:
         self.atlas = Atlas()
         self._homes: dict[tuple[str, ...], Home] = {}  # by the cells that name them: a household shares one
         self._by_building = False  # the list has buildings in a column of their own, or as headings
+        self._by_floor = False  # it has floors in a column of their own
         self._gone: dict[int, str] = {}  # by line, the words that say she died or moved away
 
     def survey(self, sheet: Sheet, mapped: Mapped) -> Listed:
@@ -78,7 +87,9 @@ class Reader:
         where = {"": self._community.path if self._community else ""}
         names = []
         in_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
-        self._by_building, self._gone = in_column or sheet.divided, _gone(sheet, mapped)
+        unread = [head_key(head) for head in unused(sheet, mapped)]
+        self._by_building = in_column or sheet.divided or any(map(_OF_BUILDINGS.fullmatch, unread))
+        self._by_floor, self._gone = bool({"楼层", "层", "层数"} & set(unread)), _gone(sheet, mapped)
         for line in sheet.lines:
             said = line.cells[mapped["community"]].text if "community" in mapped else ""
             if said not in where:
@@ -148,9 +159,12 @@ class Reader:
 
     def _find_home(self, row: Row) -> Home:
         door = _door(row)
-        if self._by_building and not row.text("building") and re.fullmatch(r"\d+[号室]?", door):
+        if self._by_building and not row.text("building") and _BARE_DOOR.fullmatch(door):
             said = _("只有房号“%(door)s”，没有楼栋。楼栋只写在头一户或小标题里的，请每一行都写上。")
             raise Wrong("building", said % {"door": door[:20]})
+        if self._by_floor and (bare := _BARE_DOOR.fullmatch(row.text("door"))) and len(bare[1]) < 3:
+            said = _("房号“%(door)s”没有带楼层，几层楼会变成一户。请写全，像 201 这样。")
+            raise Wrong("door", said % {"door": bare[0]})
         community = self._community_of(row)
         home = self.atlas.home(community, door, "door") if door else Home(community)
         if not self.may(home.path):
@@ -159,9 +173,16 @@ class Reader:
 
 
 def _gone(sheet: Sheet, mapped: Mapped) -> dict[int, str]:
-    """Rows that call somebody dead or moved away, in a column of remarks or in brackets behind her name."""
+    """Rows that call somebody dead or moved away, in a column for that, among remarks or behind her name."""
     columns = [index for index, head in enumerate(sheet.head) if _STATE.fullmatch(head_key(head))]
-    return {
+    asked = [index for index, head in enumerate(sheet.head) if _DEATH.fullmatch(head_key(head))]
+    answered = {
+        line.number: f"{sheet.head[at]} {line.cells[at].text}"
+        for line in sheet.lines
+        for at in asked
+        if re.match(r"是$|[√✓]|(?:19|20)\d\d", line.cells[at].text)
+    }
+    return answered | {
         line.number: said
         for line in sheet.lines
         for said in (*_BRACKETS.findall(line.cells[mapped["name"]].text), *(line.cells[at].text for at in columns))
@@ -176,8 +197,12 @@ def _name(text: str) -> str:
         raise Wrong("name", _("名字里有问号，多半是生僻字在保存时丢了。请照原件补上。"))
     if _CONTROL.search(text):
         raise Wrong("name", _("有的字坏了，看不出是什么，请照原件补上。"))
-    if _NO_NAME.fullmatch(text) or _HEADING.fullmatch(text):
+    if _NO_NAME.fullmatch(text) or _HEADING.fullmatch(text) or _FOOT.search(text):
         raise Wrong("name", _("“%(text)s”不是姓名。请写上姓名；没有人住的，删掉这一行。") % {"text": text[:20]})
+    if re.search(r"[\u4e00-\u9fff][*＊×]+(?:[\u4e00-\u9fff]|$)", text):
+        raise Wrong("name", _("名字里有几个字是星号，认不出是谁。请照原件补上。"))
+    if _MOBILE.search(text):
+        raise Wrong("name", _("电话写在姓名这一格里了。请移到电话那一列。"))
     return clean_name(text, LONGEST_NAME)
 
 
@@ -187,6 +212,9 @@ def _year(text: str, now: datetime) -> int | None:
         return None
     if _MOBILE.fullmatch(phones.digits(text)):
         raise Wrong("birth_year", _("“%(text)s”像是电话，不是出生年份。请看看是不是写错了列。") % {"text": text[:20]})
+    if re.match(r"1905[-/]", text):  # day 1944 of a spreadsheet's calendar is 27 April 1905
+        said = _("表格软件把它变成了日期（%(date)s）。请把这一列设成“文本”格式，重新填。")
+        raise Wrong("birth_year", said % {"date": text})
     return clean_birth_year(typed.year(text), now)
 
 

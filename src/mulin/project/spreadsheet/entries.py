@@ -16,7 +16,7 @@ from mulin.project.spreadsheet.table import BadTable, Cell, Line
 MOST_NAMED = 10
 # 王小计 is a name; 第三组小计 and 本页小计 are not
 _TOTAL = re.compile(
-    r"((.{0,12}(组|队|村|区|幢|栋|楼|单元|网格|页|街道|以上))?(合计|总计|小计|共计|总数|总人数|总户数)"
+    r"((.{0,12}(组|队|村|区|幢|栋|楼|单元|网格|页|街道|以上))?(合计|总计|小计|共计|累计|汇总|总和|总数|总?[人户]数)"
     r"|(以上)?(共|共计|总计|合计)|(grand)?total)[:：]?(\d+[人户名个条件]?)*",
     re.IGNORECASE,
 )

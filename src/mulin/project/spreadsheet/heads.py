@@ -8,6 +8,7 @@ from collections.abc import Collection, Sequence
 from django.utils.translation import gettext as _
 
 from mulin.project.imports.fields import head_key, without_hint
+from mulin.project.imports.whose import names_another
 from mulin.project.spreadsheet.grid import Grid, letters
 from mulin.project.spreadsheet.table import BadTable, Line
 
@@ -83,6 +84,7 @@ def names(heads: Sequence[Line], used: Collection[int]) -> list[str]:
     """What the columns are called, in the file's own words; `used` are those with anything below.
 
     The lowest name counts. Columns that would be called alike also get the name of their group, else their letter.
+    So does a column whose group says that it is somebody else's: 电话（紧急联系人）.
     """
     width = max([len(line.cells) for line in heads] + [column + 1 for column in used])
     rows = [
@@ -100,6 +102,8 @@ def names(heads: Sequence[Line], used: Collection[int]) -> list[str]:
         elif len(alike) > 1:
             told = groups[column] and [groups[other] for other in alike].count(groups[column]) == 1
             found.append(f"{name}（{groups[column] if told else letter}）")
+        elif names_another(groups[column]) and groups[column] != name:
+            found.append(f"{name}（{groups[column]}）")
         else:
             found.append(name or letter)
     return found
