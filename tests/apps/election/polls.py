@@ -71,11 +71,9 @@ class Poll:
 
     def representatives(self, listed=41, came=41):
         how = self.how | {"number": self.row.meeting.thread.number}
-        lines = meetings.enlist(
-            lines=[meetings.Entitled("representative", name=f"代表{n:02}") for n in range(listed)], **how
-        )
-        for line in lines[:came]:
-            meetings.sign_in(listed=line.uuid, **how)
+        names = (f"代表{n:02} 不在册" for n in range(listed))  # any other name is looked up among the residents
+        lines = meetings.enlist(lines=[meetings.Entitled("representative", name=name) for name in names], **how)
+        meetings.sign_in_sheet(lines=[meetings.Coming(listed=line.uuid) for line in lines[:came]], **how)
         return self.hang("list", 20)
 
     def register(self, many=12, ground="hukou", hung=20):

@@ -65,7 +65,7 @@ def resident(line: str, meeting: Meeting, viewer: Viewer) -> Person | None:
         name, found = people.written(short, viewer)
     if len(exact := here(found)) == 1:
         return exact[0]
-    named = exact or here(people.written(name, viewer)[1])
+    named = exact if exact or name == line else here(people.written(name, viewer)[1])
     if len(named) == 1 and named[0].place.kind not in {Kind.DOOR, Kind.BUILDING}:  # no door is known to differ
         return named[0]
     if named:
