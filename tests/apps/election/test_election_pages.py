@@ -78,6 +78,22 @@ def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
 
 
 @pytest.mark.once
+def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
+    for name in ("礼堂投票站", "东院流动票箱", "西院流动票箱", "北院流动票箱"):
+        boxes.add_box(name=name, mobile="流动" in name, **town.how)
+    town.seven().nominate("魏八")
+    for papers in (["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2, ["o-"] * 12):
+        town.print(12)
+        for box in range(1, 5):
+            boxes.hand_box(box=box, seal=str(box), keepers="甲一、乙二、丙三", **town.how)
+            boxes.open_box(box=box, seal=str(box), issued=3, spoiled=0, left=0, returned=3, **town.how)
+        boxes.begin_count(mixed=True, **town.how)
+        results.announce(**town.count(papers).how)
+    made = notices.result(Frame(town.file, "https://example.org/", "", town.today, ""))
+    assert typeset.sheet("poster", made).pages == 1
+
+
+@pytest.mark.once
 def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
     rare = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]
     hall.seven().nominate("王𪚥")

@@ -114,7 +114,7 @@ def how_to_mark() -> str:
 def _votes(report: count.Report) -> Table:
     """A line for each name. Where several tables counted, their votes for her stand beside the sum."""
     several = len(report.vote.piles) > 1
-    post_wide, name_wide, sum_wide, said_wide = (7, 8, 5, 12) if in_english() else (4, 10, 3, 9)
+    post_wide, name_wide, sum_wide, said_wide = (7, 8, 5, 12) if in_english() else (4, 10, 3, 10)
     columns = [
         Column(_("职务"), post_wide),
         Column(_("姓名"), name_wide),
@@ -137,26 +137,29 @@ def _votes(report: count.Report) -> Table:
     return Table(columns, rows)
 
 
+def _paragraph(sentences: list[str]) -> Paragraph:
+    return Paragraph((" " if in_english() else "").join(sentences))
+
+
 def _report(report: count.Report, rules: Rules) -> Iterator[Block]:
     vote = report.vote
     yield Heading(report.title)
-    if vote.due:
-        said = report.papers
-        if report.sums:
-            facts = {"void": report.sums.void, "decided": len(vote.decided)}
-            said += _("其中整张无效 %(void)s 张，经监票人决定的 %(decided)s 张。") % facts
-        yield Paragraph(said)
+    papers = [report.papers] if vote.due else []
+    if report.sums:
+        facts = {"void": report.sums.void, "decided": len(vote.decided)}
+        papers.append(_("其中整张无效 %(void)s 张，经监票人决定的 %(decided)s 张。") % facts)
     each = [_("%(box)s发出 %(issued)s、收回 %(returned)s") % {"box": name, **vars(one)} for name, one in report.boxes]
     if len(vote.piles) > 1:
         said = _("第 %(tables)s 桌计 %(n)s 张")
         each += [said % {"tables": _("、").join(map(str, one.tables)), "n": one.sums.papers} for one in vote.piles]
     if each:
-        yield Paragraph(_("；").join(each) + _("。"))
+        papers.append(_("；").join(each) + _("。"))
+    yield _paragraph(papers)
     if report.posts:
         yield _votes(report)
     if report.sums and any(post.void > report.sums.void for post in report.posts):
         yield Paragraph(wording.cited(rules, "void"))
-    yield from map(Paragraph, report.notes)
+    yield _paragraph(report.notes)
 
 
 def result(frame: Frame) -> list[Poster]:

@@ -69,7 +69,7 @@
   ))
 }
 
-#let listing(it) = {
+#let listing(it, crowded) = {
   set text(font: fonts.sans, size: 0.88em, cjk-latin-spacing: none)
   set par(first-line-indent: 0pt, justify: false, leading: 0.4em)
   let written = it.row_mm >= 12
@@ -78,7 +78,7 @@
   // A table of a vote stays whole.
   block(above: 0.9em, below: 0.9em, width: 100%, breakable: it.rows.len() > 6 or written, table(
     columns: it.columns.map(c => c.share * 1fr),
-    inset: (x, y) => (x: 0.5em, y: if written and y > 0 { 1mm } else if it.rows.len() > 12 { 0.4em } else { 0.55em }), // a long one keeps to its page
+    inset: (x, y) => (x: 0.5em, y: if written and y > 0 { 1mm } else if crowded or it.rows.len() > 12 { 0.4em } else { 0.55em }), // a long one keeps to its page
     align: (x, y) => horizon + sides.at(it.columns.at(x).align),
     fill: (x, y) => if y == 0 { bamboo } else if calc.even(y) and not written { rgb("#f6f3ec") },
     stroke: (x, y) => if written { 0.06em + soft } else { (bottom: 0.05em + hair) },
@@ -147,12 +147,12 @@
   }
 })
 
-#let draw(blocks, boxed: false) = for it in blocks {
+#let draw(blocks, boxed: false, crowded: false) = for it in blocks {
   if it.kind == "heading" { head-of(it) }
   else if it.kind == "paragraph" { par(it.text) }
   else if it.kind == "facts" { facts(it, boxed) }
   else if it.kind == "points" { points(it) }
-  else if it.kind == "table" { listing(it) }
+  else if it.kind == "table" { listing(it, crowded) }
   else if it.kind == "bars" { bars(it) }
   else if it.kind == "framed" { framed(it) }
   else if it.kind == "code" { code(it) }

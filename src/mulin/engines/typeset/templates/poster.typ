@@ -4,10 +4,10 @@
 #let k = wall-k(pieces.first())
 #show: paper.with(face: "serif", size: 16pt * k, leading: 0.6em)
 
-#let words(it, size) = {
+#let words(it, size, crowded: false) = {
   set text(size: size)
   set par(first-line-indent: (amount: 2em, all: true), spacing: 0.8em)
-  draw(it.blocks)
+  draw(it.blocks, crowded: crowded)
 }
 
 #let head(it, tight) = {
@@ -15,6 +15,15 @@
   v(if tight { 8mm } else { 13mm } * k)
   wall-title(it, k)
   v(if tight { 6mm } else { 9mm } * k)
+}
+
+// The last try before a second page: a small title, and less air in tables and above the signature.
+#let crowded(it, size) = {
+  band(it, k)
+  v(5mm * k)
+  block(above: 0pt, below: 0pt, width: 100%, wall-title(it, k * 0.6))
+  words(it, size, crowded: true)
+  signature(it, size * 0.9, k, gap: 1)
 }
 
 // On one page, in print as large as the page allows; longer posters run on in 13 point.
@@ -28,8 +37,10 @@
   let loose = fits(false)
   let tight = loose == none or loose < 15pt * k
   let size = if tight { fits(true) } else { loose }
-  let size = if size == none { if it.dense { 13pt } else { 13pt * k } } else { size }
-  whole(tight, size)
+  let least = if size == none and it.dense { (13pt, 12pt).find(s => high(crowded(it, s)) <= area.height - 1mm) }
+  if size != none { whole(tight, size) }
+  else if least != none { crowded(it, least) }
+  else { whole(tight, if it.dense { 13pt } else { 13pt * k }) }
 })
 
 #each-piece((i, it) => hanging(i, it, k, body(it)))

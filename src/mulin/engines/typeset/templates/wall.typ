@@ -48,7 +48,7 @@
   fitted((10.5pt * k, 9pt * k, 8pt * k), [#it.community　#it.title.join()#if it.at("english", default: false) [ (continued)] else [（续）]])
 }
 
-#let signature(it, size, k) = block(width: 100%, above: calc.min(size, 21pt * k) * 2.4, breakable: false, align(right, {
+#let signature(it, size, k, gap: 2.4) = block(width: 100%, above: calc.min(size, 21pt * k) * gap, breakable: false, align(right, {
   set text(size: calc.min(size.pt(), 18 * k) * 1pt)
   set par(justify: false, leading: 0.5em)
   block(width: 75%, it.signed)
