@@ -48,7 +48,8 @@ def signatures(demand: Demand, day: date, link: str) -> typeset.Record:
 
 def ballot(meeting: Meeting, names: Iterable[str], day: date) -> typeset.Record:
     """One secret ballot on all members."""
-    table = typeset.Table(_columns(_("姓名"), *GRADES.values()), [[name, "", "", ""] for name in names], row_mm=14)
+    columns = [typeset.Column(_("姓名"), 3), *(typeset.Column(str(one), 2, "center") for one in GRADES.values())]
+    table = typeset.Table(columns, [[name, "", "", ""] for name in names], row_mm=14)
     return _sheet(meeting, _("民主评议票"), [typeset.Paragraph(_("每行只打一个勾，不写自己的名字。")), table], day)
 
 

@@ -35,7 +35,8 @@ def _section(title: str, text: str) -> list[Block]:
 
 def consent(file: File, day: date) -> list[Record]:
     """The parties' rights, and a row for each to tick and sign."""
-    columns = [Column(str(title), 2) for title in (_("当事人"), *rules.ANSWERS.values(), _("签名"))]
+    answers = (Column(str(one), wide, "center") for one, wide in zip(rules.ANSWERS.values(), (14, 16, 18), strict=True))
+    columns = [Column(_("当事人"), 15), *answers, Column(_("签名"), 18)]
     table = Table(columns, [[one.name, "", "", "", ""] for one in file.parties], row_mm=18)
     return [_sheet(file, _("调解征询单"), [Paragraph(str(rules.PROVISIONS[0].text)), table], day)]
 
