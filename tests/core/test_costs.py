@@ -11,7 +11,7 @@ from mulin.core.refusals import Refusal
 @pytest.mark.parametrize(
     ("line", "name", "yuan"),
     [
-        ("长凳两张 4600", "长凳两张", 4600), ("三、七号楼雨棚，三千二百元；", "七号楼雨棚", 3200),
+        ("长凳两张 4600", "长凳两张", 4600), ("三、北门雨棚，三千二百元；", "北门雨棚", 3200),
         ("2.换3盏灯1,200元", "换3盏灯", 1200), ("秋千（１．２万元）", "秋千", 12000), ("①坡道：￥900", "坡道", 900),
         ("每周电影\t2千块", "每周电影", 2000), ("1.5米长凳 一万二", "1.5米长凳", 12000),
         ("Mailbox 300 yuan", "Mailbox", 300),
@@ -19,6 +19,18 @@ from mulin.core.refusals import Refusal
 )  # fmt: skip
 def test_a_line_is_read(line: str, name: str, yuan: int) -> None:
     assert costs.options(f"{line}\n\n别的 1", 2_000_000)[0] == (name, yuan * 100)
+
+
+@pytest.mark.parametrize(
+    ("text", "name"),
+    [
+        ("三、四号楼雨棚 3000\n长凳 900", "三、四号楼雨棚"),
+        ("3、4号楼雨棚 3000\n长凳 900", "3、4号楼雨棚"),
+        ("三、七号楼雨棚 3000\n四、长凳 900", "七号楼雨棚"),
+    ],
+)
+def test_a_house_number_is_not_taken_for_the_number_of_the_line(text: str, name: str) -> None:
+    assert costs.options(text, 2_000_000)[0][0] == name
 
 
 @pytest.mark.parametrize(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from decimal import Decimal
 
 from django.utils.translation import gettext as _
@@ -19,6 +20,7 @@ _TIMES = {"": 100, "千": 100_000, "万": 1_000_000}
 _NUMBERED = re.compile(
     r"\s*(?:(?:\d{1,2}|[一二三四五六七八九十]{1,3})(?:[、）)]|[.．](?!\d))|[（(]\d{1,2}[)）]|[①-⑳])\s*"
 )
+_TWO_NUMERALS = re.compile(r"\s*(?:\d+、\d|[一二三四五六七八九十]+、[一二三四五六七八九十])")  # 三、四号楼
 _BETWEEN = " \t\u3000，,：:（(=—-"
 _COST_LAST = re.compile(rf"(.+?)([¥￥]?\s*\d[\d,.．]*\s*[千万]?|(?<=[{_BETWEEN}])[{_CHINESE}]+)")
 _UNCLEAR = re.compile(  # the name ends in part of a number or a price apiece, or holds an amount
@@ -50,9 +52,21 @@ def amount(text: str, unit: str = "") -> int:
     return int(value)
 
 
-def _option(line: str, unit: str) -> tuple[str, int]:
-    numbered = _NUMBERED.match(line)
-    found = _COST_LAST.fullmatch(_bare(line[numbered.end() if numbered else 0 :], unit))
+def unnumbered(lines: Sequence[str]) -> list[str]:
+    """The lines without their running numbers. A 、 between two numerals is part of the name unless all are numbered.
+
+    >>> unnumbered(["3、4号楼雨棚", "二、长凳", "坡道"]), unnumbered(["1、4号楼雨棚", "二、长凳"])
+    (['3、4号楼雨棚', '长凳', '坡道'], ['4号楼雨棚', '长凳'])
+    """
+    found = [_NUMBERED.match(line) for line in lines]
+    return [
+        line[number.end() :] if number and (all(found) or not _TWO_NUMERALS.match(line)) else line
+        for line, number in zip(lines, found, strict=True)
+    ]
+
+
+def _option(line: str, words: str, unit: str) -> tuple[str, int]:
+    found = _COST_LAST.fullmatch(_bare(words, unit))
     name = " ".join(found[1].rstrip(_BETWEEN).split()) if found else ""
     if not found or not name or _UNCLEAR.search(name):
         why = _("“%(line)s”看不出一共要多少。一行写一项，最后写总数，像“长凳两张 4600”。")
@@ -67,7 +81,8 @@ def options(text: str, money: int, unit: str = "") -> list[tuple[str, int]]:
     >>> options("一、长凳两张，四千六百元；" + chr(10) + "2. 7号楼雨棚3,000", 800_000)
     [('长凳两张', 460000), ('7号楼雨棚', 300000)]
     """
-    found = [_option(line, unit) for line in text.replace("\x00", "").splitlines() if line.strip()]
+    lines = [line for line in text.replace("\x00", "").splitlines() if line.strip()]
+    found = [_option(line, words, unit) for line, words in zip(lines, unnumbered(lines), strict=True)]
     check(found, money, unit)
     return found
 

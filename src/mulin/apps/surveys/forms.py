@@ -139,6 +139,8 @@ class QuestionForm(forms.Form):
         """What was typed, as a question; its key is given when it is added."""
         data = self.cleaned_data
         options = tuple(line.strip() for line in data["options"].splitlines() if line.strip())
+        if data["kind"] == rules.AGREE:  # statements are pasted from a numbered list, and the form numbers them again
+            options = tuple(costs.unnumbered(options))
         chosen = data["kind"] in {rules.ONE, rules.MANY, rules.RANK, rules.AGREE}
         earlier = self.before.get(data["when"])
         among = rules.read(Question("", rules.MANY, "", options=("",) * earlier.top), data["among"]) if earlier else []
