@@ -207,6 +207,12 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
     assert list(checks.findings()) == []
 
 
+def test_a_nomination_that_was_put_right_before_printing_is_no_namesake(hall):
+    candidates.withdraw(order=1, reason="职务填错了", **hall.nominate("冯三", "head").how)
+    hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
+    assert hall.elected[0] == "冯三"
+
+
 def test_small_tables_are_published_together(hall):
     hall.seven().print().open(41)
     for n, papers in enumerate((FOUR_WIN[:25], FOUR_WIN[25:38], FOUR_WIN[38:])):

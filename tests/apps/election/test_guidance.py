@@ -19,10 +19,11 @@ from mulin.core.language import short_day
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import add_person
-from mulin.core.records import owed
+from mulin.core.records import checks, owed
 from mulin.core.refusals import Refusal
+from mulin.engines.tally import Reading
 from mulin.project.bench.pages.measuring import questions
-from tests.apps.election.polls import FOUR_WIN, SEVEN, Poll
+from tests.apps.election.polls import CREW, FOUR_WIN, SEVEN, Poll
 from tests.browsers import signed_in
 
 
@@ -113,6 +114,37 @@ def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
     assert heard(giver)[-1] == heard(holder)[-1] == "选民00的委托撤回了，由本人投票。"
     assert "选民00委托您" in heard(holder)[0]
     assert heard(housebound) == [voters.BROUGHT, voters.NOT_BROUGHT]
+
+
+def test_a_holder_hears_that_her_proxy_ended_with_its_giver(town):
+    voters.give_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
+    voters.strike(voter=town.lines[0], **town.how)
+    assert heard(town.people[1])[-1] == "选民00不在选民名单上了，不用再代为投票。"
+
+
+def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, world):
+    hall.seven().nominate(world.wang, checker="")
+    candidates.check(order=8, checker="选举委员会", **hall.how)
+    boxes.void(reason="印错了", **hall.print().how)
+    assert heard(world.wang)[1:] == ["经选举委员会审查，您是正式候选人了。", "这次投票作废了，要重新投，您还是候选人。"]
+
+
+def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_from_the_count(world):
+    poll = Poll(world.committee, "residents").register(2, hung=None)
+    name, son = "阿依古丽·买买提", add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
+    she = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
+    voters.enrol(people=[she], ground="hukou", **poll.how)
+    boxes.add_box(name="礼堂", mobile=False, **poll.how)
+    boxes.hand_box(box=1, seal="7", keepers="甲一、乙二", **poll.hang("list", 20).seven().print().how)
+    boxes.begin_count(mixed=True, **poll.open(3, seal="7").how)
+    results.announce(**poll.count(["o-ooo--"] * 2 + [Reading("o-ooo--", (("member", name),))]).how)
+    assert "还是候选人" in heard(she)[-1]
+    with pytest.raises(Refusal, match=f"{name} 是选票上另选的"):
+        poll.print()
+    candidates.check(order=8, checker="选举委员会", **poll.how)
+    with pytest.raises(Refusal, match="住一个门里"):
+        poll.print().table((son, *CREW[1:]))
+    assert list(checks.findings()) == []
 
 
 def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):

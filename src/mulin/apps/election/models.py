@@ -140,6 +140,11 @@ class Candidate(models.Model):
     def __str__(self) -> str:
         return gettext("%(name)s（%(note)s）") % {"name": self.name, "note": self.note} if self.note else self.name
 
+    @property
+    def stands(self) -> bool:
+        """Whether she is a candidate now. A name written on a ballot makes her one only once it is checked."""
+        return not self.withdrawn and bool(self.checker or self.proposer != self.Proposer.BALLOT)
+
 
 class Pledge(models.Model):
     """What a candidate promises. Once she is elected, one with a day goes on as the matter of that number."""

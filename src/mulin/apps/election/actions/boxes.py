@@ -12,7 +12,7 @@ from mulin.apps.election.actions.holding import Held, holding
 from mulin.apps.election.actions.voters import NOT_BROUGHT
 from mulin.apps.election.models import Box, Custody
 from mulin.apps.election.queries.file import custody_digest
-from mulin.apps.election.queries.plan import namesakes
+from mulin.apps.election.queries.plan import against_names
 from mulin.apps.election.rules import ballots, marks, voting
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import line
@@ -59,8 +59,8 @@ def print_ballots(*, number: str, printed: int, by: Viewer, now: datetime, key: 
     with holding(number, by, now, key) as held:
         if held.again:
             return
-        alike = namesakes(held)
-        need(not alike, "".join(alike))
+        against = against_names(held)
+        need(not against, "".join(against))
         listed, present = held.headcount
         least = held.state.rules.turnout.least(listed) if present else listed
         need(printed >= least, _("至少要印 %(n)s 张。") % {"n": least})

@@ -50,6 +50,18 @@ def _check(held: Held, row: Candidate, checker: str) -> None:
     row.save(update_fields=["checker"])
 
 
+def _set_apart(held: Held, row: Candidate) -> None:
+    """She has just become a candidate: she holds no proxy, and her household has no part in running the election."""
+    by, election = held.writer.by, held.row
+    hers = election.voters.filter(person=row.person) if row.person else election.voters.filter(name=row.name)
+    holds = hers.filter(held__isnull=False)
+    need(not holds.exists(), _("%(name)s 接受了别人的委托。候选人不能接受委托，请先撤回。") % {"name": row.name})
+    said = _("自己或者家里人当候选人，这次选举就要交给别人办：请街道办来登记这一位。")
+    need(by.ref == SYSTEM.ref or gate.may(by, "run", election), said)
+    numbers = [held.number, *([election.meeting.thread.number] if election.meeting else [])]
+    release_tasks(keys=numbers, barred=lambda one: recused(one).filter(election=election).exists(), now=held.writer.now)
+
+
 def nominate(
     *,
     number: str,
@@ -79,9 +91,6 @@ def nominate(
         need(not any(one.person == person for one in others if person), _("%(name)s 已经是候选人了。") % {"name": name})
         said = _("已经有一位候选人叫%(name)s。确实是另一位，请写上区别，比如住哪个小区、哪年生的。")
         need(not others or tidy(note), said % {"name": name})
-        hers = held.row.voters.filter(person=person) if person else held.row.voters.filter(name=name)
-        holds = hers.filter(held__isnull=False)
-        need(not holds.exists(), _("%(name)s 接受了别人的委托。候选人不能接受委托，请先撤回。") % {"name": name})
         row = held.row.candidates.create(
             order=len(held.candidates) + 1,
             person=person,
@@ -90,8 +99,7 @@ def nominate(
             proposer=proposer,
             proposers=proposers or 0,
         )
-        said = _("自己或者家里人当候选人，这次选举就要交给别人办：请街道办来登记这一位。")
-        need(by.ref == SYSTEM.ref or gate.may(by, "run", held.row), said)
+        _set_apart(held, row)
         held.move(
             "candidate_nominated",
             key=str(row.order),
@@ -104,8 +112,6 @@ def nominate(
         )
         if tidy(checker):
             _check(held, row, checker)
-        numbers = [number, *([held.row.meeting.thread.number] if held.row.meeting else [])]
-        release_tasks(keys=numbers, barred=lambda one: recused(one).filter(election=held.row).exists(), now=now)
         held.tell([person], "您被提名为候选人。不愿意参选，请告诉选举委员会。")
 
 
@@ -148,8 +154,13 @@ def describe(
 def check(*, number: str, order: int, checker: str, by: Viewer, now: datetime, key: str = "") -> None:
     """She was found eligible; in a party election, the higher body has fixed her as a candidate."""
     with holding(number, by, now, key) as held:
-        if not held.again:
-            _check(held, _candidate(held, order), checker)
+        if held.again:
+            return
+        row = _candidate(held, order)
+        _check(held, row, checker)
+        if row.proposer == _BY.BALLOT:
+            _set_apart(held, row)
+        held.tell([row.person], f"经{row.checker}审查，您是正式候选人了。")
 
 
 def withdraw(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:

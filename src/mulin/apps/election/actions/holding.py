@@ -47,6 +47,7 @@ class Held(File):
 
     def move(self, verb: str, **fact: Any) -> None:
         """Check one step against the rules, and write it."""
+        running = self.state.running
         self.state = fold.step(self.state, self.writer.entry(self.row.thread, verb, fact))
         changed = {name: value for name, value in columns(self.state).items() if getattr(self.row, name) != value}
         for name, value in changed.items():
@@ -54,6 +55,9 @@ class Held(File):
         self.row.save(update_fields=changed)
         if (self.row.thread.state, self.row.thread.changed_at) != (self.row.phase, self.writer.now):
             self.writer.face(self.row.thread, state=self.row.phase)
+        if running and (vote := self.state.votes[-1]).phase == "void":  # three different steps can make it so
+            keys = sorted({key for _post, key in vote.ballot.lines} - vote.ballot.struck)
+            self.tell([self.candidates[key].person for key in keys], "这次投票作废了，要重新投，您还是候选人。")
 
     def need_apart(self, who: Who) -> None:
         """Insist that she neither stands nor shares a door with somebody who does."""

@@ -11,11 +11,11 @@ from django.utils import translation
 
 from mulin.apps.election.actions.holding import Held, holding
 from mulin.apps.election.actions.opening import put_up
-from mulin.apps.election.models import Candidate, Pledge
+from mulin.apps.election.models import Candidate, Pledge, Sheet
 from mulin.apps.election.queries import count, plan
 from mulin.apps.election.queries.file import UNKNOWN, candidate_digest
-from mulin.apps.election.rules import ballots, voting, wording
-from mulin.apps.election.rules.state import Pile
+from mulin.apps.election.rules import ballots, marks, voting, wording
+from mulin.apps.election.rules.state import Pile, Vote
 from mulin.core.events import PledgeMade, PledgeTaken, publish
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import appoint, end_office, leave
@@ -28,12 +28,24 @@ from mulin.core.refusals import need
 A_DAY = timedelta(days=1)
 
 
+def _spellings(held: Held, vote: Vote) -> dict[str, str]:
+    """The names written in as they were typed, by the key they are counted under, which has no dots or blanks."""
+    sheets = Sheet.objects.filter(table__election=held.row, table__vote=vote.number, agreed__contains="\n")
+    typed = sheets.order_by("pk").values_list("agreed", flat=True)
+    return {name_key(name): name for text in typed for _post, name in marks.read(text).written}
+
+
 def _write_in(held: Held, name: str, *, woman: bool, barred: bool) -> dict[str, Any]:
-    """Make a candidate of a name on the ballots. One that two candidates bear elects neither."""
-    shared = any(name_key(one.name) == name for one in held.candidates.values())
+    """Make a candidate of a name on the ballots. One that two candidates bear elects neither.
+
+    If just one voter has the name, it is she: so she is told, her household stands aside, and an office is hers.
+    """
+    shared = any(name_key(one.name) == name_key(name) for one in held.candidates.values())
+    bearers = held.row.voters.filter(Q(person__name_key=name_key(name)) | Q(name=name)).select_related("person")[:2]
     why = "分不清是哪一位" if shared else "没有被选举权" if barred else ""
     row = held.row.candidates.create(
         order=len(held.candidates) + 1,
+        person=bearers[0].person if len(bearers) == 1 and not shared else None,
         name=name,
         note=why if shared else "",
         proposer=Candidate.Proposer.BALLOT,
@@ -53,7 +65,8 @@ def announce(
         vote = voting.current(held.state, "counting")
         need(not voting.against_result(vote), voting.against_result(vote))
         names = sorted({held.name(one.name) for one in count.sums(held, vote).lines if one.name.startswith(UNKNOWN)})
-        written = [_write_in(held, name, woman=name in women, barred=name in barred) for name in names]
+        typed = _spellings(held, vote) if names else {}
+        written = [_write_in(held, typed[name], woman=name in women, barred=name in barred) for name in names]
         piles = [voting.pile_facts(Pile(tables, count.sums(held, vote, tables))) for tables in voting.pooled(vote)]
         held.move("result_announced", piles=piles, written=written)
         if held.state.open_seats and not vote.recommending:
@@ -125,9 +138,7 @@ def begin_offices(
                     if one.due_on:
                         holder, due = f"{title}{row.name}", max(one.due_on, today)
                         publish(PledgeMade(number, str(one.uuid), str(group.uuid), holder, one.text, due, by.ref, now))
-        held.tell(
-            [one.person for one in held.candidates.values() if not (one.office or one.withdrawn)], "这次您没有当选。"
-        )
+        held.tell([one.person for one in held.candidates.values() if one.stands and not one.office], "这次您没有当选。")
 
 
 def on_pledge_taken(event: PledgeTaken) -> None:

@@ -127,6 +127,8 @@ def strike(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = ""
         if ended := len(givers) + (row.holder_id is not None):
             held.move("proxy_changed", by=-ended)
         held.tell([one.person for one in givers], "您委托的人不在选民名单上了，请另外委托。")
+        if row.holder:
+            held.tell([row.holder.person], f"{row.name}不在选民名单上了，不用再代为投票。")
         if held.state.hung_on("list") and row.person and not row.person.left_on:
             held.tell([row.person], "您的名字从选民名单上去掉了。有意见，请找选举委员会。")
         row.delete()
@@ -147,9 +149,7 @@ def give_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, 
         need(giver.holder_id is None, _("%(giver)s 已经委托过了；要换人，请先撤回。") % facts)
         need(not giver.held.exists(), _("%(giver)s 接受了别人的委托，不能再委托出去。") % facts)
         need(taker.holder_id is None, _("%(name)s 自己也外出，不能接受委托。") % facts)
-        standing = [
-            one for one in held.candidates.values() if not one.withdrawn and (one.checker or one.proposer != "ballot")
-        ]
+        standing = [one for one in held.candidates.values() if one.stands]
         stands = any(
             one.person == taker.person if one.person and taker.person else one.name == taker.name for one in standing
         )

@@ -123,7 +123,7 @@ def candidates(request: Request, number: str) -> HttpResponse:
     if acts.done():
         return acts.again()
     wanted = not state.over and not state.running and state.open_seats
-    against = [*ballots.against_candidates(state), *plan.namesakes(file)] if wanted else []
+    against = [*ballots.against_candidates(state), *plan.against_names(file)] if wanted else []
     context = {"standing": plan.standing(file), "seats": plan.seats(state), "against": against}
     return acts.page("candidates", "nominate" if wanted else "", [], **context)
 

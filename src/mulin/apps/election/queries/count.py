@@ -24,7 +24,7 @@ def sums(file: File, vote: Vote, tables: Iterable[int] | None = None) -> tally.S
     rows = Sheet.objects.filter(table__election=file.row, table__vote=vote.number).exclude(agreed="")
     if tables is not None:
         rows = rows.filter(table__order__in=tables)
-    key_of = file.key_of(vote.known or None)
+    key_of = file.key_of(vote)
     alike = rows.values_list("agreed").annotate(times=Count("pk")).order_by()
     readings = chain.from_iterable(repeat(marks.read(text, key_of), times) for text, times in alike)
     return tally.count(vote.ballot, file.state.rules.counting, readings)

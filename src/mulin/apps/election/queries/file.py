@@ -14,7 +14,7 @@ from django.db.models import QuerySet
 from mulin import canon
 from mulin.apps.election.models import Box, Candidate, Custody, Election, Pledge, Table
 from mulin.apps.election.rules.fold import fold
-from mulin.apps.election.rules.state import State
+from mulin.apps.election.rules.state import State, Vote
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings import queries as meetings
@@ -53,9 +53,19 @@ class File:
         rows = self.candidates
         return sorted(keys, key=lambda key: (stroke_key(rows[key].name), stroke_key(rows[key].note)))
 
-    def key_of(self, known: int | None = None) -> Callable[[str], str]:
-        """Who is meant by a name written in, among the first so many candidates. Of two of one name, neither."""
-        rows = [*self.candidates.items()][:known]
+    def key_of(self, vote: Vote) -> Callable[[str], str]:
+        """Who is meant by a name written in at that vote. Of two of one name, neither.
+
+        A nomination that never reached a ballot gives way to one of that name that did: a wrong post or note is
+        put right by withdrawing and nominating again.
+        """
+        printed = {key for one in self.state.votes[: vote.number] for _post, key in one.ballot.lines}
+        taken = {name_key(self.candidates[key].name) for key in printed}
+        rows = [
+            (key, one)
+            for key, one in [*self.candidates.items()][: vote.known or None]
+            if key in printed or one.proposer == Candidate.Proposer.BALLOT or name_key(one.name) not in taken
+        ]
         bearers = Counter(name_key(one.name) for _key, one in rows)
         keys = {name_key(one.name + one.note): key for key, one in rows if one.note}
         keys |= {

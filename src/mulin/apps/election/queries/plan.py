@@ -49,6 +49,16 @@ def namesakes(file: File) -> list[str]:
     )
 
 
+def against_names(file: File) -> list[str]:
+    """Why the names of the next ballot cannot be printed yet.
+
+    A name that was written in and stands again has to be checked first: only then is she kept from the count.
+    """
+    keys = dict.fromkeys(key for _post, key in ballots.next_ballot(file.state).lines)
+    said = _("%(name)s 是选票上另选的，要参加下一次投票：请先在“候选人”里点名字，记下审查或者退出。")
+    return [*namesakes(file), *(said % {"name": file.name(key)} for key in keys if not file.candidates[key].stands)]
+
+
 def _next(file: File) -> tuple[str, list[str]]:
     state = file.state
     if vote := state.running:
@@ -60,7 +70,7 @@ def _next(file: File) -> tuple[str, list[str]]:
         return "" if state.over else "offices", []
     if against := list(ballots.against_list(state, file.headcount[0])):
         return "list", against
-    against = [*ballots.against_candidates(state), *namesakes(file)]
+    against = [*ballots.against_candidates(state), *against_names(file)]
     return "candidates" if against else "ballots", against
 
 
