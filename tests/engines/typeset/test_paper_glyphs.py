@@ -49,3 +49,9 @@ def test_what_cannot_be_drawn_is_shown_and_named(book, char):
 @pytest.mark.parametrize("end", ["\r\n", "\n", "\r", "\v", "\f", "\x85", "\u2028", "\u2029"])
 def test_line_ends_are_one_kind(book, end):
     assert Ink(book, room=24).ready(f"甲{end}乙") == "甲\n乙"
+
+
+def test_an_english_word_that_fits_is_not_cut(book: FontBook) -> None:
+    ink = Ink(book, room=6)
+    assert ink.ready("Yes, in private") == "Yes, in private"
+    assert ["\u200b" in ink.ready(run) for run in ("WWWWWWW", "mmmmmmm", "o" * 10)] == [True] * 3

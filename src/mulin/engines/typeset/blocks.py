@@ -178,8 +178,8 @@ def check(blocks: Sequence[Block]) -> None:
             raise BadSheet("内容", "只能由小标题、段落、名目、条目、表、图、框、签名和人组成")
 
 
-def content(blocks: Sequence[Block]) -> list[Content]:
-    """The blocks as data for the template.
+def content(blocks: Sequence[Block], across: int = ACROSS) -> list[Content]:
+    """The blocks as data for the template; `across` characters fit the width of a table.
 
     Examples
     --------
@@ -187,10 +187,10 @@ def content(blocks: Sequence[Block]) -> list[Content]:
     {'kind': 'points', 'points': [{'text': '停车', 'note': []}]}
 
     """
-    return [part for block in blocks for part in _content(block)]
+    return [part for block in blocks for part in _content(block, across)]
 
 
-def _content(block: Block) -> list[Content]:  # noqa: C901 - one case for each kind of block
+def _content(block: Block, across: int) -> list[Content]:  # noqa: C901 - one case for each kind of block
     made: Content
     match block:
         case Heading(text):
@@ -214,7 +214,7 @@ def _content(block: Block) -> list[Content]:  # noqa: C901 - one case for each k
         case Code(text):
             made = {"kind": "code", "text": Narrow(text.strip("\n"), CODE_WIDTH)}
         case Table():
-            made = _table(block)
+            made = _table(block, across)
     return [made]
 
 
@@ -223,9 +223,9 @@ def _face(one: Face) -> Content:
     return {"name": flat(one.name), "role": flat(one.role), "lines": lines, "photo": list(one.photo)}
 
 
-def _table(table: Table) -> Content:
+def _table(table: Table, across: int) -> Content:
     total = sum(column.share for column in table.columns)
-    rooms = [max(LEAST_ROOM, ACROSS * column.share // total) for column in table.columns]
+    rooms = [max(LEAST_ROOM, across * column.share // total) for column in table.columns]
 
     def cells(row: Sequence[str]) -> list[Narrow]:
         return [Narrow(flat(text), room) for text, room in zip(row, rooms, strict=True)]

@@ -18,6 +18,7 @@ KEPT_UNSEEN: Final = frozenset(
 )
 BREAKS: Final = re.compile("\r\n|[\n\r\v\f\x85\u2028\u2029]")
 PLACE_TO_BREAK: Final = "\u200b"
+SLIM: Final = re.compile("[a-ln-vx-z.,]")  # two thirds of a full character at most, also in bold
 CAN_BREAK_ANYWHERE: Final = re.compile(
     r"[\s\u200b\u2e80-\u9fff\uac00-\ud7a3\uf900-\ufaff\uff00-\uff60\U00020000-\U0003ffff]+|-(?=[A-Za-z])"
 )
@@ -44,7 +45,7 @@ class Ink:
     book
         The faces the sheet will be set in.
     room
-        The longest run without a break, in characters, that still fits a line.
+        The longest run without a break, in full-width characters, that still fits a line.
 
     Examples
     --------
@@ -82,13 +83,18 @@ class Ink:
         return "".join(parts)
 
 
+def _width(run: str) -> float:
+    """At most so many full characters wide."""
+    return len(run) - len(SLIM.findall(run)) / 3
+
+
 def _soften(text: str, room: int) -> str:
     """Let runs longer than `room` end a line between any two of their characters."""
     position, parts = 0, []
     for gap in [*CAN_BREAK_ANYWHERE.finditer(text), None]:
         end = gap.start() if gap else len(text)
         run = text[position:end]
-        parts.append(PLACE_TO_BREAK.join(run) if len(run) > room else run)
+        parts.append(PLACE_TO_BREAK.join(run) if _width(run) > room else run)
         if gap:
             parts.append(gap.group())
             position = gap.end()

@@ -13,6 +13,8 @@ from mulin.engines.typeset.dates import english_day, full_day
 from mulin.engines.typeset.piece import Content, flat, paragraphs
 from mulin.engines.typeset.qr import qr
 
+ACROSS = 36  # characters in the full width of a table, less the insets of its cells
+
 
 @dataclass(frozen=True, kw_only=True)
 class Record:
@@ -80,7 +82,7 @@ class Record:
             "title": paragraphs([self.title]),
             "number": self.number,
             "standing": flat(self.standing),
-            "blocks": blocks.content(self.blocks),
+            "blocks": blocks.content(self.blocks, ACROSS),
             "proof": flat(self.proof),
             "phone": self.phone,
             "day": english_day(self.day) if self.english else full_day(self.day),
