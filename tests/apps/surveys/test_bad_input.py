@@ -68,7 +68,8 @@ def test_what_cannot_be_meant_is_said_kindly(kind: str, typed: str, said: str) -
 
 
 @pytest.mark.parametrize(
-    ("typed", "read"), [("13", [1, 3]), ("1 2", [1, 2]), ("12.", [12]), ("十二", [12]), (["12"], [12]), ("11", [11])]
+    ("typed", "read"),
+    [("13", [1, 3]), ("1 2", [1, 2]), ("12.", [12]), ("12。", [12]), ("十二", [12]), (["12"], [12]), ("11", [11])],
 )
 def test_ticks_in_one_go_where_some_options_have_two_digits(typed: str | list[str], read: list[int]) -> None:
     asked = rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))

@@ -213,7 +213,7 @@ def _numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """The numbers in what was chosen or typed: 1 3 5, 1、3、5, １，３; run together where every number is one digit."""
     parts = [raw] if isinstance(raw, str) else list(raw)
     text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
-    pieces = [piece for piece in re.split(r"[\s,、.;/+-]+", text) if piece]
+    pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
     if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and asked.top <= 9:
         pieces = list(pieces[0])
     elif isinstance(raw, str) and asked.kind in {*SEVERAL, RANK} and re.fullmatch(r"\d{2,}", text.strip()):
