@@ -32,35 +32,35 @@ def town():
     return town
 
 
-@pytest.mark.parametrize(
-    ("text", "door"),
-    [
-        ("王桂芳 3幢201", "3-201"),
-        ("王桂芳 3-201。", "3-201"),
-        ("王桂芳　３－２０１", "3-201"),
-        ("王桂芳3幢201", "3-201"),
-        ("王桂芳（3幢201）", "3-201"),
-        ("王桂芳，三幢二零一", "3-201"),
-        ("3幢201 王桂芳", "3-201"),
-        ("王桂芳 桂花新村社区 3幢201", "3-201"),
-        ("王桂芳 Building 3-201", "3-201"),
-        ("王桂芳 3201", "3-201"),
-        ("王桂芳 三号楼", "3-201"),
-        ("王桂芳 1944", "3-201"),
-        ("王桂芳 4幢2单元201", "4-2-201"),
-        ("王桂芳 Building 4-2-201", "4-2-201"),
-        ("王桂芳 桂花北院 8幢201", "8-201"),
-        ("王桂芳 6组1号", "6组1号"),
-        ("王桂芳 Group 6-1", "6组1号"),
-        ("王桂芳 银杏村", "6组1号"),
-        ("阿依古丽·买买提", "3-202"),
-        ("阿依古丽 买买提", "3-202"),
-        ("阿依古丽 买买提 3幢202", "3-202"),
-    ],
-)
-def test_name_and_door_as_pages_print_them(town, text, door):
-    assert meant(text, town.reader) == town.people[door]
-    assert town.people[door] in search(text, viewer=town.reader)
+WRITTEN = [
+    ("王桂芳 3幢201", "3-201"),
+    ("王桂芳 3-201。", "3-201"),
+    ("王桂芳　３－２０１", "3-201"),
+    ("王桂芳3幢201", "3-201"),
+    ("王桂芳（3幢201）", "3-201"),
+    ("王桂芳，三幢二零一", "3-201"),
+    ("3幢201 王桂芳", "3-201"),
+    ("王桂芳 桂花新村社区 3幢201", "3-201"),
+    ("王桂芳 Building 3-201", "3-201"),
+    ("王桂芳 3201", "3-201"),
+    ("王桂芳 三号楼", "3-201"),
+    ("王桂芳 1944", "3-201"),
+    ("王桂芳 4幢2单元201", "4-2-201"),
+    ("王桂芳 Building 4-2-201", "4-2-201"),
+    ("王桂芳 桂花北院 8幢201", "8-201"),
+    ("王桂芳 6组1号", "6组1号"),
+    ("王桂芳 Group 6-1", "6组1号"),
+    ("王桂芳 银杏村", "6组1号"),
+    ("阿依古丽·买买提", "3-202"),
+    ("阿依古丽 买买提", "3-202"),
+    ("阿依古丽 买买提 3幢202", "3-202"),
+]
+
+
+def test_name_and_door_as_pages_print_them(town):
+    for text, door in WRITTEN:
+        assert meant(text, town.reader) == town.people[door], text
+        assert town.people[door] in search(text, viewer=town.reader), text
 
 
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
@@ -71,10 +71,10 @@ def test_what_tells_people_apart_in_the_refusal_can_be_typed(town, language):
             assert list(search(f"{person.name} {person.place.title}", viewer=town.reader)) == [person]
 
 
-@pytest.mark.parametrize("text", ["王桂芳", "王桂芳 201", "王桂芳 9-201", "王桂芬 3-201", "", "3-201", "，"])
-def test_who_is_not_one_person_is_asked_about(town, text):
-    with pytest.raises(Refusal):
-        meant(text, town.reader)
+def test_who_is_not_one_person_is_asked_about(town):
+    for text in ("王桂芳", "王桂芳 201", "王桂芳 9-201", "王桂芬 3-201", "", "3-201", "，"):
+        with pytest.raises(Refusal):
+            meant(text, town.reader)
 
 
 def test_a_door_alone_lists_who_lives_there(town):

@@ -26,6 +26,7 @@ from mulin.project.imports.journal import Journal
 from mulin.project.imports.lists import KINDS
 from mulin.project.imports.models import Import
 from mulin.project.imports.voices import VoicesImport
+from mulin.project.spreadsheet import kinds  # noqa: F401 - loaded once, not by every child
 from tests.browsers import signed_in
 from tests.outside import nursery
 from tests.world import NOON, build

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -15,6 +16,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.normal import name_key
 from mulin.core.records import checks
 from mulin.project.imports import staging
+from mulin.project.imports.lists import KINDS
 from tests.browsers import signed_in
 from tests.world import World, build
 
@@ -38,32 +40,33 @@ def bring(browser: Client, text: str) -> tuple[str, str]:
     return staged, job
 
 
-def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World) -> None:
-    rows = [f"A{n},来电人{n},1380000{n:04},桂花新村,3-201,2025/3/1 9:10:11,第 {n} 户漏水" for n in range(120)]
+def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(KINDS, "voices", replace(KINDS["voices"], batch=5))
+    rows = [f"A{n},来电人{n},1380000{n:04},桂花新村,3-201,2025/3/1 9:10:11,第 {n} 户漏水" for n in range(12)]
     good = rows[:]
-    rows[7] = rows[7].replace("2025/3/1 9:10:11", "上个月")
-    rows[80] = rows[80].replace("第 80 户漏水", "")
-    rows[119] = rows[119].replace("第 119 户漏水", "长" * 20_001)
+    rows[3] = rows[3].replace("2025/3/1 9:10:11", "上个月")
+    rows[8] = rows[8].replace("第 8 户漏水", "")
+    rows[11] = rows[11].replace("第 11 户漏水", "长" * 20_001)
     worker = signed_in("gh-worker", "worker", world.gh)
     staged, job = bring(worker, HEAD + "\n".join(rows))
     page = worker.get(job).content.decode()
-    assert re.findall(r"<b>(\d+)</b>", page) == ["117", "0", "0", "3"]
-    assert Voice.objects.count() == 117
+    assert re.findall(r"<b>(\d+)</b>", page) == ["9", "0", "0", "3"]
+    assert Voice.objects.count() == 9
     voice = Voice.objects.select_related("words").get(words__text="第 0 户漏水")
     assert (voice.words.text, voice.spot, voice.speaker_name) == ("第 0 户漏水", world.door, "来电人0")
     assert voice.place == world.door.parent, "a hotline says where it leaks, not who lives there"
     assert (voice.channel, voice.telephone) == ("import", "13800000000")
     page = worker.get(staged).content.decode()
-    assert [f"第 {line} 行" in page for line in (9, 82, 121, 10)] == [True, True, True, False]
+    assert [f"第 {line} 行" in page for line in (5, 10, 13, 6)] == [True, True, True, False]
     back = worker.get(f"{staged}left-out.csv").content.decode("gb18030")
     assert len(back.splitlines()) == 4
     assert "看不懂日期“上个月”" in back
-    mended = back.replace("上个月", "2025/3/1 9:10:11").replace("长" * 20_001, "第 119 户漏水")
-    mended = mended.replace("3/1 9:10:11,,", "3/1 9:10:11,第 80 户漏水,")
+    mended = back.replace("上个月", "2025/3/1 9:10:11").replace("长" * 20_001, "第 11 户漏水")
+    mended = mended.replace("3/1 9:10:11,,", "3/1 9:10:11,第 8 户漏水,")
     bring(worker, mended)
-    assert Voice.objects.count() == 120
+    assert Voice.objects.count() == 12
     _staged, job = bring(worker, HEAD + "\n".join(good))
-    assert re.findall(r"<b>(\d+)</b>", worker.get(job).content.decode()) == ["0", "0", "120", "0"]
+    assert re.findall(r"<b>(\d+)</b>", worker.get(job).content.decode()) == ["0", "0", "12", "0"]
     assert list(staging.folder().glob("*.json")) != []  # the first upload waits a day for who mends it
     assert list(checks.findings()) == []
 

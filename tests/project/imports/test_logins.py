@@ -25,7 +25,8 @@ HEAD = "姓名,职务,所属社区,用户名,单位\n"
 
 
 @pytest.fixture
-def world():
+def world(settings):
+    settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2"]
     return build()
 
 

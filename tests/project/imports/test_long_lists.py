@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 from uuid import UUID
@@ -18,18 +19,19 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import run_one
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
-from mulin.project.imports import background, preview, staging
+from mulin.project.imports import background, past, preview, staging
 from mulin.project.imports.lists import KINDS
 from mulin.project.imports.models import Import
+from mulin.project.spreadsheet import kinds  # noqa: F401 - loaded once, not by every child
 from tests.core.nouns import Street, build, client
 from tests.outside import nursery
 
 ADDRESS = "/desk/import/people/"
-ROWS = 620
+ROWS, BATCH = 62, 20  # long, with the limits of `_small_limits`
 
 
 def the_list(rows: int = ROWS, wrong: int = 0) -> str:
-    lines = [f"住户{index},{'99' if index < wrong else '3'}-{100 + index % 400},,N{index}" for index in range(rows)]
+    lines = [f"住户{index},{'99' if index < wrong else '3'}-{100 + index % 40},,N{index}" for index in range(rows)]
     return "\n".join(["姓名,门牌,手机,编号", *lines, ""])
 
 
@@ -43,11 +45,11 @@ def worker(town: Street) -> Any:
     return client("worker", town.gh)
 
 
-@pytest.fixture
-def _small_batches(monkeypatch: pytest.MonkeyPatch) -> None:
-    import dataclasses  # noqa: PLC0415
-
-    monkeypatch.setitem(KINDS, "people", dataclasses.replace(KINDS["people"], batch=200))
+@pytest.fixture(autouse=True)
+def _small_limits(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(preview, "QUICK", 50)
+    monkeypatch.setattr(past, "MANY", 50)
+    monkeypatch.setitem(KINDS, "people", replace(KINDS["people"], batch=BATCH))
 
 
 def upload(browser: Any, text: str) -> str:
@@ -68,7 +70,6 @@ def bring(browser: Any, text: str) -> tuple[str, str]:
     return staged, browser.post(staged, hidden(page))["Location"]
 
 
-@pytest.mark.usefixtures("_small_batches")
 def test_from_the_button_to_the_people(worker: Any) -> None:
     _staged, job = bring(worker, the_list())
     assert not Person.objects.exists()
@@ -100,7 +101,6 @@ def test_the_same_press_twice_is_one_job(worker: Any) -> None:
     assert Job.objects.count() == 1
 
 
-@pytest.mark.usefixtures("_small_batches")
 def test_good_rows_come_in_and_the_page_says_which_did_not(worker: Any) -> None:
     staged, _job = bring(worker, the_list(wrong=2))
     done = run_one(timezone.now)
@@ -123,7 +123,6 @@ def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
     assert staged in worker.get(job).content.decode()
 
 
-@pytest.mark.usefixtures("_small_batches")
 def test_a_long_list_is_undone_in_the_background(worker: Any) -> None:
     bring(worker, the_list())
     run_one(timezone.now)
@@ -135,7 +134,6 @@ def test_a_long_list_is_undone_in_the_background(worker: Any) -> None:
     assert not Person.objects.exists()
 
 
-@pytest.mark.usefixtures("_small_batches")
 def test_a_row_that_fits_no_more_is_left_out_and_told(
     worker: Any, town: Street, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -145,14 +143,14 @@ def test_a_row_that_fits_no_more_is_left_out_and_told(
     def then_somebody_registers(*args: Any) -> None:
         real(*args)
         for year in (1950, 1960):
-            add_person(name="住户300", place=town.at("3-400"), birth_year=year, by=SYSTEM, now=timezone.now())
+            add_person(name="住户30", place=town.at("3-130"), birth_year=year, by=SYSTEM, now=timezone.now())
 
     monkeypatch.setattr(background, "_check", then_somebody_registers)
     run_one(timezone.now)
     done = Job.objects.get()
     assert done.state == State.DONE
     assert [number for _word, number in figures_of(done)] == [ROWS - 1, 0, 0, 1]
-    assert "第 302 行" in worker.get(staged, follow=True).content.decode()
+    assert "第 32 行" in worker.get(staged, follow=True).content.decode()
 
 
 @pytest.mark.parametrize("gone", ["upload", "login", "role"])
@@ -171,7 +169,6 @@ def test_what_is_gone_in_the_meantime(worker: Any, gone: str) -> None:
     assert not Person.objects.exists()
 
 
-@pytest.mark.usefixtures("_small_batches")
 def test_no_name_in_the_row_of_the_job(worker: Any) -> None:
     bring(worker, the_list(wrong=1))
     bring(worker, the_list())
@@ -183,7 +180,6 @@ def test_no_name_in_the_row_of_the_job(worker: Any) -> None:
 
 def child(word: str) -> None:
     """In a process of its own: bring lists in, with a clock that many hours ahead; says when it is within a step."""
-    import dataclasses  # noqa: PLC0415
     import sys  # noqa: PLC0415
     import time  # noqa: PLC0415
     from datetime import timedelta  # noqa: PLC0415
@@ -195,7 +191,7 @@ def child(word: str) -> None:
 
     hours, _, files = word.partition(" ")
     settings.MEDIA_ROOT = files
-    KINDS["people"] = dataclasses.replace(KINDS["people"], batch=60)
+    KINDS["people"] = replace(KINDS["people"], batch=3)
 
     def aloud(**what: Any) -> Any:
         done = actions.register_many(**what)
