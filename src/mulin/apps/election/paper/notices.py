@@ -138,7 +138,7 @@ def _votes(report: count.Report) -> Table:
 
 
 def _paragraph(sentences: list[str]) -> Paragraph:
-    return Paragraph((" " if in_english() else "").join(sentences))
+    return Paragraph((" " if in_english() else "").join(one.strip() for one in sentences))
 
 
 def _report(report: count.Report, rules: Rules) -> Iterator[Block]:
