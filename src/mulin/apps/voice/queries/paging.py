@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TypeVar, cast
 
 from django.core.paginator import Page, Paginator
 from django.db.models import F, Model, OrderBy, QuerySet
@@ -22,12 +22,7 @@ MATTERS = {
 
 def part(rows: QuerySet[Row], start: int, stop: int) -> QuerySet[Row]:
     """Some rows of a long ordered list. What is passed over is walked in the index, or sorted as bare keys."""
-    keys = rows.values("pk")[start:stop]
-    shown: QuerySet[Row] = rows.model._default_manager.filter(pk__in=keys)  # noqa: SLF001 - public by name
-    shown.query.order_by = rows.query.order_by
-    shown.query.select_related = rows.query.select_related
-    prefetched: tuple[Any, ...] = rows._prefetch_related_lookups  # type: ignore[attr-defined]  # noqa: SLF001 - no public way
-    return shown.prefetch_related(*prefetched)
+    return rows.filter(pk__in=rows.values("pk")[start:stop])
 
 
 class Deep(Paginator):  # type: ignore[type-arg]  # generic only in the stubs
