@@ -19,6 +19,7 @@ from mulin.apps.voice.desk.exporting import matters_saved
 from mulin.apps.voice.forms import UnitSayForm
 from mulin.apps.voice.models import Channel
 from mulin.apps.voice.queries import rates, voices
+from mulin.apps.voice.queries.counted import once
 from mulin.apps.voice.queries.matters import ROWS
 from mulin.apps.voice.queries.unit import held, held_by_others, theirs, units_of, wanted_calls
 from mulin.apps.voice.rules.clock import Nearness
@@ -46,7 +47,8 @@ def unit_home(request: Request) -> HttpResponse:
         return file
     figures, shown, rows = held(units, request.GET.get("page"), now=now)
     narrow = replace(span_of(now, SPAN), unit=str(unit.uuid)) if unit else span_of(now, SPAN)
-    three = rates.three(narrow, now=now, least=rates.least_on(local_day(now)))
+    least = rates.least_on(local_day(now))
+    three = once(lambda: rates.three(narrow, now=now, least=least), narrow, least, now=now)
     offered, climbed = held_by_others(units=units, uuids=viewer.groups)
     context = {
         "unit": unit,

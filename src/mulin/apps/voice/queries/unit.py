@@ -6,7 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from django.core.paginator import Page, Paginator
-from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
+from django.db.models import Count, F, OuterRef, Q, QuerySet, Subquery
 
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.queries.matters import ROWS, SHOWN, Row, in_state, told
@@ -60,9 +60,9 @@ def held(units: tuple[int, ...], page: str | None, *, now: datetime) -> tuple[di
 
 def held_by_others(*, units: tuple[int, ...], uuids: frozenset[str]) -> tuple[list[Matter], list[Matter]]:
     """In one query: what others want to hand over to them, and what they had promised and a higher level works on."""
-    promised = Exists(Commitment.objects.filter(owner__in=units, matter=OuterRef("pk")))
+    promised = Commitment.objects.filter(owner__in=units).values("matter")
     offered = Matter.objects.filter(handover__in=uuids).exclude(handover="").order_by("pk")[:ROWS]
-    climbed = Matter.objects.filter(promised, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
+    climbed = Matter.objects.filter(pk__in=promised, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
     both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=climbed.order_by("-pk")[:10]))
     rows = list(both.select_related("thread", "holder").only(*NAMED, "handover").order_by("pk"))
     return [row for row in rows if row.handover in uuids], [row for row in rows[::-1] if row.handover not in uuids]
