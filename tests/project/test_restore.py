@@ -57,6 +57,10 @@ def shelf(tmp_path: Path) -> Shelf:
     return Shelf(tmp_path / "backups")
 
 
+def _files(home: Home) -> dict[Path, bytes]:
+    return {path: path.read_bytes() for path in home.folder.rglob("*") if path.is_file()}
+
+
 def bring(home: Home, *words: str) -> subprocess.CompletedProcess[str]:
     return home.run("restore", *words, "--to-home", str(home.folder))
 
@@ -97,11 +101,11 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
         assert found["entries"] > seq
         assert found["next"] > 2
         assert found["findings"] == []
-        before = (home.folder / "mulin.sqlite3").read_bytes()
+        before = _files(home)
         again = bring(home, str(old.folder), "--identity", str(identity))
         assert again.returncode == 2
         assert "不会覆盖" in again.stderr
-        assert (home.folder / "mulin.sqlite3").read_bytes() == before
+        assert _files(home) == before
 
 
 @pytest.mark.sqlite_first
