@@ -1,0 +1,25 @@
+"""Room on Python's stack of frames for the whole run (a plugin named in pyproject.toml).
+
+CPython keeps frames in chunks of 16 KB and gives a chunk back to the system as soon as it is empty. Templates and
+querysets call deep enough to cross a chunk's end hundreds of times for each page. One very large frame at the bottom
+makes CPython take a chunk of twice its size, and everything above it fits into the rest.
+"""
+
+from __future__ import annotations
+
+import pytest
+
+SLOTS = 2**17  # a megabyte
+ENTERED = pytest.StashKey[bool]()
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_cmdline_main(config: pytest.Config) -> int | None:
+    """Run pytest above this frame."""
+    if ENTERED in config.stash:
+        return None
+    config.stash[ENTERED] = True
+    return config.hook.pytest_cmdline_main(config=config)
+
+
+pytest_cmdline_main.__code__ = pytest_cmdline_main.__code__.replace(co_stacksize=SLOTS)
