@@ -25,6 +25,12 @@ from tests.snapshot import Snapshot, taken
 # The whole browser works too, but it draws toolbars that nobody sees: five seconds more at each start.
 CHROMIUM = shutil.which("chromium-headless-shell") or shutil.which("chromium")
 ADVICE = "no chromium: apt-get install --no-install-recommends chromium-headless-shell fonts-noto-cjk"
+SWITCHES = [
+    "--no-sandbox",
+    "--disable-gpu",
+    "--js-flags=--no-maglev --no-turbofan",  # a page is gone before optimising its scripts has paid
+    "--enable-features=RenderDocument:level/crashed-frame",  # no new frame and compositor for each page
+]
 expect.set_options(timeout=30_000)  # as long as every other wait: the machine may be busy
 WINDOWS: dict[str, ViewportSize] = {
     "m": {"width": 390, "height": 844},
@@ -42,7 +48,7 @@ def browser_type_launch_args() -> Iterator[dict[str, object]]:
     with pytest.MonkeyPatch.context() as patch:
         # the browser's driver keeps an event loop in this thread, at which Django would refuse the database
         patch.setenv("DJANGO_ALLOW_ASYNC_UNSAFE", "true")
-        yield {"executable_path": CHROMIUM, "args": ["--no-sandbox", "--disable-gpu"]}
+        yield {"executable_path": CHROMIUM, "args": SWITCHES}
 
 
 @pytest.fixture(autouse=True)
