@@ -2,10 +2,15 @@
 
 import gc
 import os
+import sys
 import time
 
+if "PYTEST_CURRENT_TEST" in os.environ and "pytest" not in sys.modules:
+    sys.modules["pytest"] = None  # else time_machine imports it for a fixture: a tenth of the start of a command
 import time_machine
 
+if sys.modules.get("pytest") is None:
+    sys.modules.pop("pytest", None)
 time_machine.travel(time.time() + float(os.environ["MULIN_TEST_AHEAD"])).start()
 time.time()  # the clock ticks from the first time it is read
 gc.set_threshold(50_000, 20, 100)  # as in the test process; starting Django and migrating take an eighth less

@@ -67,6 +67,7 @@ def imported(text: str) -> set[str]:
     return names | {name.partition(".")[0] for name in names}
 
 
+@pytest.mark.once
 def test_no_module_has_the_means_to_go_out() -> None:
     found = {str(path.relative_to(SOURCE)): CLIENTS & imported(path.read_text("utf-8")) for path in modules()}
     assert {where for where, names in found.items() if names} == set(PLUGS)

@@ -90,6 +90,7 @@ def faults(text: str, where: str) -> Iterator[str]:  # noqa: C901 - a list of wh
                 yield f"{at} csrf_exempt"
 
 
+@pytest.mark.once
 def test_nothing_dangerous_in_any_module() -> None:
     found = [
         fault for path in modules() for fault in faults(path.read_text(encoding="utf-8"), str(path.relative_to(SOURCE)))
