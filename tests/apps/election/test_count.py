@@ -14,6 +14,7 @@ from django.utils import timezone
 from mulin.apps.election.actions import boxes, candidates, counting, opening, results
 from mulin.apps.election.models import Candidate, Pledge, Sheet
 from mulin.apps.election.queries import count, plan
+from mulin.apps.election.queries.file import UNKNOWN, File
 from mulin.apps.election.rules import ballots, reasons
 from mulin.apps.voice.models import Matter
 from mulin.core import news
@@ -282,3 +283,17 @@ def test_verify_finds_one_changed_figure(hall):
         rows.update(**before)
     published = json.loads(Entry.objects.get(verb="result_announced").payload)
     assert published["piles"][0]["lines"][0] == ["head", "1", 30, 0, 10, 1, False]
+
+
+def test_a_result_that_took_such_a_nomination_for_a_namesake_still_verifies(hall, monkeypatch):
+    """Earlier releases counted her name, written in, for neither."""
+    candidates.withdraw(order=1, reason="职务填错了", **hall.nominate("冯三", "head").how)
+    with monkeypatch.context() as earlier:
+        earlier.setattr(File, "key_of", lambda file, _vote: lambda name: _key_written_in(file, name))
+        hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
+    assert hall.elected[0] != "冯三"
+    assert list(checks.findings()) == []
+
+
+def _key_written_in(file, name):
+    return next((key for key, one in file.candidates.items() if one.proposer == "ballot"), UNKNOWN + name)
