@@ -272,11 +272,17 @@ def test_what_cannot_be_meant_as_it_stands_is_sent_back(town: Street) -> None:
         assert [words in one.what for one in run(text, town.gh).problems] == [True], text
 
 
-def test_rows_without_a_door_among_others_are_told() -> None:
-    def told(text: str) -> list[str]:
-        sheet, kind = read(text.encode()), KINDS["people"]
-        return kind.remarks(sheet, guess(kind.fields, sheet.head))
+def told(text: str) -> list[str]:
+    sheet, kind = read(text.encode()), KINDS["people"]
+    return kind.remarks(sheet, guess(kind.fields, sheet.head))
 
+
+def test_doors_that_may_have_lost_a_nought_are_pointed_out() -> None:
+    assert "第 3 行的 3.1）" in told("门牌,姓名\n3.201,孙一\n3.1,孙二\n3.11,孙三\n")[0]
+    assert told("门牌,姓名\n3.1,孙一\n3.10,孙二\n") == told("门牌,姓名\n3.201,孙一\n") == []
+
+
+def test_rows_without_a_door_among_others_are_told() -> None:
     assert told("门牌,姓名\n3-201,孙一\n,孙二\n,孙三\n")[0].startswith("2 行没有写门牌（第一处在第 3 行）")
     assert told("门牌,姓名\n,孙一\n") == told("姓名,电话\n孙一,\n") == told("门牌,姓名\n3-201,孙一\n") == []
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
@@ -32,7 +33,20 @@ AT_ONCE = 2000  # rows written at a time: each needs much memory until it is sto
 
 def remarks(sheet: Sheet, mapped: Mapped) -> list[str]:
     """What has to be said about a whole list before it comes in."""
-    return [*_hidden_phones(sheet, mapped), *_missing_doors(sheet, mapped)]
+    return [*_hidden_phones(sheet, mapped), *_missing_doors(sheet, mapped), *_decimal_doors(sheet, mapped)]
+
+
+def _decimal_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
+    """That 3.10 may have become 3.1. Where one door still ends in a nought, the column was kept as text."""
+    doors = {line.number: line.cells[mapped["door"]].text for line in sheet.lines} if "door" in mapped else {}
+    decimal = {line: door for line, door in doors.items() if re.fullmatch(r"\d+\.\d{1,2}", door)}
+    if not decimal or any(re.fullmatch(r"\d+\.\d*0", door) for door in doors.values()):
+        return []
+    said = _(
+        "门牌写成了小数（第 %(line)s 行的 %(door)s）。表格软件会去掉末尾的 0，3.10 就成了 3.1，两户会并成一户。"
+        "请对一对原件，最好写成 3-10 这样。"
+    )
+    return [said % {"line": min(decimal), "door": decimal[min(decimal)]}]
 
 
 def _missing_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
