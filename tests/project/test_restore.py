@@ -58,7 +58,9 @@ def shelf(tmp_path: Path) -> Shelf:
 
 
 def _files(home: Home) -> dict[Path, bytes]:
-    return {path: path.read_bytes() for path in home.folder.rglob("*") if path.is_file()}
+    """Without those that SQLite makes for any reader."""
+    paths = (path for path in home.folder.rglob("*") if path.is_file() and not path.name.endswith(("-shm", "-wal")))
+    return {path: path.read_bytes() for path in paths}
 
 
 def bring(home: Home, *words: str) -> subprocess.CompletedProcess[str]:
