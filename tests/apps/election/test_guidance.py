@@ -141,7 +141,10 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     assert "还是候选人" in heard(she)[-1]
     with pytest.raises(Refusal, match=f"{name} 是选票上另选的"):
         poll.print()
-    candidates.check(order=8, checker="选举委员会", **poll.how)
+    office, hers = signed_in("office-1", "office", world.street), reverse("election:candidate", args=[poll.number, 8])
+    assert hers in office.get(reverse("election:candidates", args=[poll.number])).content.decode()
+    assert "记下审查通过" in office.get(hers).content.decode()
+    assert office.post(hers, {"do": "check", "checker": "选举委员会"}).status_code == 302
     with pytest.raises(Refusal, match="住一个门里"):
         poll.print().table((son, *CREW[1:]))
     assert list(checks.findings()) == []
