@@ -85,6 +85,13 @@ def test_an_answer_settles_the_question_and_the_next_copy_of_the_list_agrees() -
     assert outcome(match(moved, [WANG, added])) == 2
 
 
+def test_no_to_a_namesake_does_not_double_somebody_who_moved() -> None:
+    namesake, she = Known(1, "王桂芳", OTHER), Known(2, "王桂芳", DOOR, 1932, "139")
+    moved = Said("王桂芳", OTHER, 1932, "139", same=False)
+    assert outcome(match(moved, [namesake, she])) == 2
+    assert outcome(match(moved, [namesake, she._replace(left=True)])) is None
+
+
 def test_two_of_one_name_behind_one_door() -> None:
     mother, daughter = Known(1, "王桂芳", DOOR, 1944, "1"), Known(2, "王桂芳", DOOR, 1980, "2")
     assert outcome(match(Said("王桂芳", DOOR, 1980), [mother, daughter])) == 2

@@ -171,7 +171,7 @@ def match(said: Said, known: Iterable[Known], listed: Listed = ALONE) -> Answer:
         if one.name != said.name and _agree(said.year, one.year) < 0:
             continue  # somebody else of the household
         facts = _compare(said, one)
-        if said.same is False and not _says_all(said, one, facts):
+        if said.same is False and not (_says_all(said, one, facts) or _beyond_question(said, one, facts)):
             continue
         verdict = _verdict(said, one, facts, listed)
         if verdict is True or verdict is False:
@@ -335,3 +335,9 @@ def _says_all(said: Said, one: Known, facts: _Facts) -> bool:
     """Whether all that the row says is registered of her: then she came in with an earlier copy of the list."""
     wanted = (bool(said.year), bool(door_of(said.path)), bool(said.phone))
     return one.name == said.name and (facts.year, facts.door, facts.phone) == wanted
+
+
+def _beyond_question(said: Said, one: Known, facts: _Facts) -> bool:
+    """Whether name, year and telephone are those of a resident here. Nobody asks about her, so 不是 meant another."""
+    here = one.pk > 0 and not one.left and community_path(one.path) == community_path(said.path)
+    return here and one.name == said.name and facts.year > 0 and facts.phone > 0
