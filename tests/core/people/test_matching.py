@@ -92,6 +92,20 @@ def test_no_to_a_namesake_does_not_double_somebody_who_moved() -> None:
     assert outcome(match(moved, [namesake, she._replace(left=True)])) is None
 
 
+def test_two_rows_of_one_name_and_door_with_new_telephones_are_asked_about() -> None:
+    rows, listed = [Said("王桂芳", DOOR, phone=phone) for phone in ("2", "3")], Listed()
+    for row in rows:
+        listed.add(row)
+    assert [outcome(match(row, [Known(1, "王桂芳", DOOR, 1944, "1")], listed)) for row in rows] == ["several"] * 2
+
+
+def test_who_comes_back_is_known_by_her_telephone_though_a_namesake_has_her_old_door() -> None:
+    back, listed = Said("王桂芳", OTHER, phone="1"), Listed()
+    for row in (back, Said("王桂芳", DOOR, phone="2")):
+        listed.add(row)
+    assert outcome(match(back, [Known(1, "王桂芳", DOOR, 1944, "1", left=True)], listed)) == "left"
+
+
 def test_two_of_one_name_behind_one_door() -> None:
     mother, daughter = Known(1, "王桂芳", DOOR, 1944, "1"), Known(2, "王桂芳", DOOR, 1980, "2")
     assert outcome(match(Said("王桂芳", DOOR, 1980), [mother, daughter])) == 2

@@ -117,6 +117,8 @@ class Town:
         people = [one for one in self.everybody if community in one.homes]
         self.chance.shuffle(people)
         columns = [name for name in COLUMNS if name != self.chance.choice(["", "", "门牌", "出生年份", "电话"])]
+        if columns == ["姓名"]:  # by her name alone nobody can tell a newcomer from the one resident who has it
+            columns.append("门牌")
         if self.chance.random() < 0.7:
             columns.insert(0, "编号")
         first = self.chance.randint(1, 9000)  # these are some of the people of a large community
@@ -182,12 +184,15 @@ class Town:
                 ]
                 assert answer.person.pk in alike, f"{one} was taken for {answer.person}"
             else:
-                self.registered(one, new.pop(0))
+                self.registered(one, new.pop(0), denied=rows[at].get("同一位") == "不是")
         assert new == []
         return [(people[at], answers[at]) for at in sorted(asked)]
 
-    def registered(self, one: Neighbour, row: Person) -> None:
-        """A second record is made where she has a second home, or where the list says nothing that tells it is she."""
+    def registered(self, one: Neighbour, row: Person, *, denied: bool) -> None:
+        """A second record is made where she has a second home, or where the list says nothing that tells it is she.
+
+        After 不是 only the year of birth tells that: a mother and a daughter may share a name and a telephone.
+        """
         assert row.name == one.name
         if not one.record:
             one.record = row.pk
@@ -195,7 +200,7 @@ class Town:
         kept, taken = Person.objects.get(pk=one.record), list[str]()
         if len(one.homes) == 1:
             agree = [name for name in ("place_id", "phone") if getattr(kept, name) == getattr(row, name) != ""]
-            assert not agree, f"{one} is registered twice"
+            assert not agree or (denied and kept.birth_year is None), f"{one} is registered twice"
             taken = ["home", *(["phone"] if row.phone else [])]
         merge_people(keep=kept, other=row, taken=taken, by=SYSTEM, now=self.now)
 

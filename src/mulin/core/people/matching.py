@@ -81,6 +81,7 @@ class Listed:
         self._rows = Counter[Said]()
         self._of: dict[str, set[Said]] = defaultdict(set)
         self._years: dict[tuple[str, str], set[int | None]] = defaultdict(set)
+        self._phones: dict[tuple[str, str], set[str]] = defaultdict(set)
 
     def add(self, said: Said) -> None:
         """Note what a row says; needed only where a community has the name more than once."""
@@ -90,6 +91,8 @@ class Listed:
         for fact in (door_of(said.path), said.phone):
             if fact:
                 self._years[said.name, fact].add(said.year)
+        if door_of(said.path) and said.phone:
+            self._phones[said.name, said.path].add(said.phone)
 
     def alone(self, said: Said) -> bool:
         """Whether no row of that name says anything else."""
@@ -102,6 +105,10 @@ class Listed:
     def shares(self, said: Said) -> bool:
         """Whether two of one name are behind her door or share her telephone, told apart by their years."""
         return any(len(self._years.get((said.name, fact), ())) > 1 for fact in (door_of(said.path), said.phone) if fact)
+
+    def shares_door(self, said: Said) -> bool:
+        """Whether two of one name are behind her door, told apart by their telephones."""
+        return len(self._phones.get((said.name, door_of(said.path)), ())) > 1
 
     def has_name(self, one: Known) -> bool:
         """Whether a row of her community bears her name."""
@@ -227,8 +234,10 @@ def _verdict(said: Said, one: Known, facts: _Facts, listed: Listed) -> bool | Wh
     if verdict is True:
         if facts.weight <= 0 and listed.has(one, said):  # her door here, her telephone in another row
             return Why.PHONE if facts.phone < 0 else Why.MOVED
-        return Why.SEVERAL if facts.year == 0 and listed.shares(said) else True
-    if verdict is None or listed.has(one, said):
+        either = listed.shares(said) or (facts.phone <= 0 and listed.shares_door(said))
+        return Why.SEVERAL if facts.year == 0 and either else True
+    came_back = verdict is Why.LEFT and facts.phone > 0  # whoever has her name at her old door now is another
+    if verdict is None or (listed.has(one, said) and not came_back):
         return None
     return False if verdict is Why.PHONE and listed.bare else verdict
 
