@@ -78,6 +78,43 @@ def test_hidden_rows_are_left_out_and_told():
     assert "没有读：第 2 行。" in sheet.told[0]
 
 
+OLD_AND_NEW = [["姓名", "电话", "手机"], ["王", "13800001234", "13900005678"]]
+
+
+def _rows(row, cell, second=""):
+    """The list as markup; `second` is the form of the cells in the second column."""
+    forms = (cell, second or cell, cell)
+    return "".join(row.format("".join(map(str.format, forms, line))) for line in OLD_AND_NEW)
+
+
+@pytest.mark.parametrize(
+    "data",
+    [
+        xlsx(*OLD_AND_NEW, change=lambda book: book.active.column_dimensions.group("B", hidden=True)),
+        f"<table>{_rows('<tr>{}</tr>', '<td>{}</td>', '<td style=display:none>{}</td>')}</table>".encode(),
+        f"<table><col><col style='display:none'>{_rows('<tr>{}</tr>', '<td>{}</td>')}</table>".encode(),
+        (
+            '<?xml version="1.0"?><Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet" '
+            'xmlns:ss="urn:schemas-microsoft-com:office:spreadsheet"><Worksheet><Table>'
+            f'<Column ss:Index="2" ss:Hidden="1"/>{_rows("<Row>{}</Row>", "<Cell><Data>{}</Data></Cell>")}'
+            "</Table></Worksheet></Workbook>"
+        ).encode(),
+    ],
+    ids=["xlsx", "html cells", "html columns", "xml"],
+)
+def test_a_hidden_column_is_told_and_gives_way_to_the_visible_one(data):
+    sheet = read(data)
+    assert sheet.head == ("姓名", "电话（隐藏）", "手机")
+    assert guess(PEOPLE, sheet.head) == {"name": 0, "phone": 2}
+    assert "不选就不读：“电话（隐藏）”" in sheet.told[0]
+
+
+def test_a_hidden_column_is_not_read_unasked_even_where_no_other_holds_the_same():
+    rows = [["姓名", "门牌", "电话"], *PEOPLE_ROWS]
+    sheet = read(xlsx(*rows, change=lambda book: book.active.column_dimensions.group("B", "XFD", hidden=True)))
+    assert guess(PEOPLE, sheet.head) == {"name": 0}
+
+
 @pytest.mark.parametrize(
     ("row", "told"),
     [

@@ -14,7 +14,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.places.normal import name_key
-from mulin.project.imports.whose import ASIDE, FORMER_HOMES, HANDLERS, RELATIVES, is_anothers
+from mulin.project.imports.whose import ASIDE, FORMER_HOMES, HANDLERS, HIDDEN, RELATIVES, is_anothers
 
 if TYPE_CHECKING:  # the reader finds column heads by the names that stand here
     from mulin.project.spreadsheet import Cell, Sheet
@@ -346,7 +346,8 @@ def known_heads() -> frozenset[str]:
 
 def _columns(fields: tuple[Field, ...], head: tuple[str, ...]) -> dict[str, list[int]]:
     """The columns that are called like a field; of several the one that has nothing more to its name."""
-    keys, bare = [head_key(name) for name in head], [without_hint(name) for name in head]
+    keys = ["" if HIDDEN in name else head_key(name) for name in head]
+    bare = [without_hint(name) for name in head]
     found: dict[str, list[int]] = {}
     taken: set[int] = set()
     for field in fields:

@@ -13,6 +13,7 @@ from mulin.core.refusals import Refusal
 from mulin.core.typed import plain
 from mulin.project.imports.fields import Mapped
 from mulin.project.imports.plan import Wrong
+from mulin.project.imports.whose import HIDDEN
 from mulin.project.spreadsheet import Sheet
 
 _PAIR = re.compile(r"\s*([-+\d.]+)\s*[,，;；、\s]\s*([-+\d.]+)\s*")
@@ -50,6 +51,7 @@ def named(heads: tuple[str, ...]) -> str:
     >>> named(("名称", "纬度（WGS-84）", "经度（WGS-84）")), named(("名称", "纬度", "经度"))
     ('wgs84', '')
     """
+    heads = tuple(head for head in heads if HIDDEN not in head)
     of_points = " ".join(head for head in heads if re.search("[经纬]度|坐标", head))
     maps = {str(source) for name, source in _MAPS.items() if name in of_points}
     signs = re.sub(r"[^a-z0-9 ]", "", " ".join(heads).lower())

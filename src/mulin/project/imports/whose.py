@@ -9,6 +9,7 @@ ASIDE = re.compile(r"[（(【\[](.*?)[)）】\]]", re.DOTALL)
 RELATIVES = "紧急|应急|联系人|家属|亲属|子女|儿子|女儿|配偶|监护|赡养|房东|网格员"  # and others who look after her
 FORMER_HOMES = f"{RELATIVES}|户籍|户口|原住|原籍"
 HANDLERS = "答复|回复|办理|办结|承办|经办|处理|处置|回访|反馈"
+HIDDEN = "（隐藏）"  # after the name of a column that its sheet does not show: often last year's values
 _ANYBODY = re.compile(f"{FORMER_HOMES}|{HANDLERS}")
 _ANY_PHONE = re.compile(r"(?:联系)?(?:电话|手机)(?:号码?)?|联系方式")
 

@@ -27,7 +27,12 @@ class Grid:
     lines: list[Line] = field(default_factory=list)
     merged: list[Area] = field(default_factory=list)
     hidden: set[int] = field(default_factory=set)
+    hidden_columns: set[int] = field(default_factory=set)
     far: int = 0
+
+    def hide_columns(self, first: int, count: int) -> None:
+        """Note columns that the sheet does not show, counted from 0."""
+        self.hidden_columns.update(range(max(first, 0), min(first + count, MOST_COLUMNS)))
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ from collections.abc import Collection, Sequence
 from django.utils.translation import gettext as _
 
 from mulin.project.imports.fields import head_key, without_hint
-from mulin.project.imports.whose import names_another
+from mulin.project.imports.whose import HIDDEN, names_another
 from mulin.project.spreadsheet.grid import Grid, letters
 from mulin.project.spreadsheet.table import BadTable, Line
 
@@ -80,11 +80,11 @@ def _goes_on(grid: Grid, heads: Sequence[Line], line: Line, known: Collection[st
     return 2 * hits(line, known) >= len(here) and any(index not in above for index in here)
 
 
-def names(heads: Sequence[Line], used: Collection[int]) -> list[str]:
+def names(heads: Sequence[Line], used: Collection[int], hidden: Collection[int]) -> list[str]:
     """What the columns are called, in the file's own words; `used` are those with anything below.
 
     The lowest name counts. Columns that would be called alike also get the name of their group, else their letter.
-    So does a column whose group says that it is somebody else's: 电话（紧急联系人）.
+    So does a column whose group says that it is somebody else's: 电话（紧急联系人）. A hidden one says that it is.
     """
     width = max([len(line.cells) for line in heads] + [column + 1 for column in used])
     rows = [
@@ -92,6 +92,7 @@ def names(heads: Sequence[Line], used: Collection[int]) -> list[str]:
         for line in heads
     ]
     own = [next((row[column] for row in reversed(rows) if row[column]), "") for column in range(width)]
+    own = [name + HIDDEN if name and column in hidden else name for column, name in enumerate(own)]
     groups = _groups(rows) if len(rows) > 1 else [""] * width
     found = []
     for column, name in enumerate(own):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from datetime import datetime
 from typing import Any
 
@@ -49,6 +50,7 @@ def page(data: bytes) -> list[Part]:
 def _page(root: Any, most: int) -> Grid:
     grid = Grid()
     covered: dict[int, int] = {}  # by column, the last row that a merged cell above reaches
+    unseen = Counter[int]()  # by column, how many more of its cells are hidden than shown
     rows = (row for row in root.iter("tr") if row.find(".//table") is None)  # else it only places the tables in it
     for number, row in enumerate(rows, start=1):
         line: dict[int, Cell] = {}
@@ -61,11 +63,23 @@ def _page(root: Any, most: int) -> Grid:
                 grid.merged.append(Area(number, column, number + down - 1, column + right - 1))
                 covered.update(dict.fromkeys(range(column, column + right), number + down - 1))
             line[column] = cells.of_shown(_words(one))
+            unseen[column] += 1 if _is_hidden(one) else -1
             column += right
-        _add(grid, number, line, hidden=bool(_HIDDEN.search(row.get("style", ""))))
+        _add(grid, number, line, hidden=_is_hidden(row))
         if len(grid.lines) >= most:
             break
+    grid.hidden_columns = set(+unseen)
+    for table in root.iter("table"):
+        column = 0
+        for one in table.xpath("col|colgroup/col"):
+            if _is_hidden(one):
+                grid.hide_columns(column, _span(one, "span"))
+            column += _span(one, "span")
     return grid
+
+
+def _is_hidden(element: Any) -> bool:
+    return _HIDDEN.search(element.get("style", "")) is not None
 
 
 def _span(cell: Any, name: str) -> int:
@@ -117,7 +131,12 @@ def _reader(sheet: Any) -> Any:
 
 
 def _office(sheet: Any, most: int) -> Grid:
-    grid, number = Grid(), 0
+    grid, number, column = Grid(), 0, 0
+    for one in sheet.iter(f"{_OFFICE}Column"):
+        column, more = int(one.get(f"{_OFFICE}Index") or column + 1), int(one.get(f"{_OFFICE}Span", 0))
+        if one.get(f"{_OFFICE}Hidden") == "1":
+            grid.hide_columns(column - 1, more + 1)
+        column += more
     for row in sheet.iter(f"{_OFFICE}Row"):
         number = int(row.get(f"{_OFFICE}Index") or number + 1)  # said only where rows or cells were passed over
         line: dict[int, Cell] = {}

@@ -31,8 +31,9 @@ def read(
 ) -> Sheet:
     """Read the list in a file: XLSX, XLS, CSV in any encoding, or the HTML and XML that call themselves XLS.
 
-    Hidden sheets and rows are left out. `told` says so, and names totals and notes. What is wrong with a cell is its
-    `fault`, which matters only where its column is wanted.
+    Hidden sheets and rows are left out, and hidden columns are marked in `head`, so that they are read only when
+    somebody chooses them. `told` says so, and names totals and notes. What is wrong with a cell is its `fault`, which
+    matters only where its column is wanted.
 
     Raises
     ------
@@ -61,8 +62,12 @@ def read(
             _("第 %(line)s 行在 %(letter)s 列右边还有内容，离名单太远，没有读。")
             % {"line": grid.far, "letter": letters(MOST_COLUMNS - 1)}
         )
+    hidden, used = grid.hidden_columns, _used(lines)
     del grid
-    names = heads.names(above[top:], _used(lines))
+    names = heads.names(above[top:], used, hidden)
+    if unseen := [f"“{names[column]}”" for column in sorted(hidden & used)]:
+        said = _("这些列在表格里是隐藏的，不选就不读：%(names)s。要读它们，请取消隐藏再来，或者指明哪一列是什么。")
+        told.append(said % {"names": "、".join(unseen)})
     while names and not names[-1]:
         names.pop()
     return Sheet(

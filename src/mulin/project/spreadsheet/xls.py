@@ -43,6 +43,7 @@ def locked() -> str:
 
 def _grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, most: int) -> Grid:
     grid = Grid(merged=[Area(top + 1, left, bottom, right - 1) for top, bottom, left, right in sheet.merged_cells])
+    grid.hidden_columns = {column for column, one in sheet.colinfo_map.items() if one.hidden or not one.width}
     for index in range(sheet.nrows):
         row = [_cell(book, sheet, index, column) for column in range(min(sheet.row_len(index), MOST_COLUMNS))]
         while row and row[-1] is cells.EMPTY:

@@ -98,9 +98,9 @@ class Workbook:
     def _grid(self, path: str, most: int) -> Grid:
         grid, number = Grid(), 0
         texts, formats = self._shared(), self._styles()
-        for one in self._each(path, "row", "mergeCell"):
-            if one.tag.endswith("mergeCell"):
-                grid.merged.append(_area(one.get("ref")))
+        for one in self._each(path, "row", "mergeCell", "col"):
+            if not one.tag.endswith("row"):
+                _note_layout(grid, one)
                 continue
             number = int(one.get("r") or number + 1)
             row: list[Cell] = []
@@ -148,6 +148,15 @@ class Workbook:
             if len(self._seen) < _COMMON:
                 self._seen[value] = known
         return known
+
+
+def _note_layout(grid: Grid, element: Any) -> None:
+    """Merged cells, or columns that are hidden or have no width."""
+    if element.tag.endswith("mergeCell"):
+        grid.merged.append(_area(element.get("ref")))
+    elif element.get("hidden") in {"1", "true"} or element.get("width") in {"0", "0.0"}:
+        first = int(element.get("min"))
+        grid.hide_columns(first - 1, int(element.get("max", first)) - first + 1)
 
 
 def _strikes(font: Any) -> bool:
