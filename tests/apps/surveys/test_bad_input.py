@@ -39,6 +39,9 @@ FILLED = Filled("60-74", {"q1": [1]})
         ("scale", "五", [5]),
         ("rank", "3 1 2", [3, 1, 2]),
         ("rank", "312", [3, 1, 2]),
+        ("many", "1-2", [1, 2]),
+        ("rank", "3-1", [3, 1]),
+        ("rank", "1 - 3 - 2", [1, 3, 2]),
     ],
 )
 def test_what_people_write_is_understood(kind: str, typed: str, read: list[int]) -> None:
@@ -80,6 +83,20 @@ def test_ticks_that_may_be_one_option_or_two_are_asked_about() -> None:
     asked = rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
     with pytest.raises(Refusal, match="“12”分不清是 1 2 还是 12"):
         rules.read(asked, "12")
+
+
+@pytest.mark.parametrize("typed", ["1-3", "１－３", "1 - 3", "1—3", "1~3", "一到三", "5、1-3"])
+def test_ticks_that_may_be_a_range_are_asked_about(typed: str) -> None:
+    with pytest.raises(Refusal, match="1 3，或者 1 2 3。"):
+        rules.read(rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊")), typed)
+
+
+@pytest.mark.parametrize(
+    ("typed", "said"), [("114", "第 3 个字打的是“4”"), ("1o2", "第 2 个字打的是“o”"), ("11", "有 3 句，现在写了 2 个")]
+)
+def test_what_is_wrong_with_the_marks_of_statements_is_named(typed: str, said: str) -> None:
+    with pytest.raises(Refusal, match=said):
+        rules.read(rules.Question("q1", rules.AGREE, "同意不同意", tuple("甲乙丙")), typed)
 
 
 @pytest.fixture

@@ -209,10 +209,23 @@ def _in_one_go(typed: str, top: int) -> list[str]:
     return ways[0] if ways else [typed]
 
 
+def _need_no_range(text: str, top: int) -> None:
+    """Some write 1-3 for 1 and 3, others for 1 to 3. 1-2 is the same either way, and 1-3-5 is a list."""
+    for piece in re.split(r"[\s,、.。;/+]+", re.sub(r"\s*[-~〜到至]+\s*", "-", text)):
+        ends = [whole(one) or 0 for one in piece.strip("-").split("-")]
+        if len(ends) == 2 and 1 <= ends[0] < ends[1] - 1 < top:
+            first, last = ends
+            said = _("分不清是 %(first)s 和 %(last)s，还是 %(first)s 到 %(last)s。请打 %(two)s，或者 %(all)s。")
+            every = " ".join(map(str, range(first, last + 1)))
+            raise Refusal(said % {"first": first, "last": last, "two": f"{first} {last}", "all": every})
+
+
 def _numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """The numbers in what was chosen or typed: 1 3 5, 1、3、5, １，３; run together where every number is one digit."""
     parts = [raw] if isinstance(raw, str) else list(raw)
     text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
+    if asked.kind in {*SEVERAL, RANK}:
+        _need_no_range(typed.plain(text), asked.top)
     pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
     if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and asked.top <= 9:
         pieces = list(pieces[0])
@@ -231,7 +244,10 @@ def _numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
 def _marks(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """One digit for each statement. A missing one would shift all that follow, so the count must be right."""
     text = re.sub(r"[\s,、.;/]", "", typed.plain("".join(raw)))
-    if text and not re.fullmatch(f"[0-3]{{{asked.top}}}", text):
+    if wrong := re.search("[^0-3]", text):
+        why = _("第 %(n)s 个字打的是“%(typed)s”。只能打这四个数：1 同意，2 不同意，3 说不好，空着的打 0。")
+        raise Refusal(why % {"n": wrong.start() + 1, "typed": wrong[0]})
+    if text and len(text) != asked.top:
         why = _("有 %(n)s 句，现在写了 %(typed)s 个字。每句写一个数：1 同意，2 不同意，3 说不好，空着的写 0。")
         raise Refusal(why % {"n": asked.top, "typed": len(text)})
     return [int(digit) for digit in text] if text.strip("0") else []
