@@ -92,6 +92,18 @@ def test_no_to_a_namesake_does_not_double_somebody_who_moved() -> None:
     assert outcome(match(moved, [namesake, she._replace(left=True)])) is None
 
 
+def test_no_holds_only_for_those_who_are_asked_about() -> None:
+    namesake, she = Known(1, "王桂芳", OTHER, 1932, "137"), Known(2, "王桂芳", DOOR, phone="139")
+    row = Said("王桂芳", "BG/GH/5/1/", 1932, "139", same=False)
+    assert match(row, [namesake, she]) == Answer(ask=(she,), why=Why.UNASKED)
+    assert outcome(match(row._replace(same=True), [namesake, she])) == 2
+    assert outcome(match(row, [namesake])) is None
+    listed = Listed()  # a mother and a daughter with one telephone: the one record is asked about
+    for one in (row, row._replace(year=1960)):
+        listed.add(one)
+    assert outcome(match(row, [she], listed)) is None
+
+
 def test_two_rows_of_one_name_and_door_with_new_telephones_are_asked_about() -> None:
     rows, listed = [Said("王桂芳", DOOR, phone=phone) for phone in ("2", "3")], Listed()
     for row in rows:

@@ -191,7 +191,7 @@ class Town:
     def registered(self, one: Neighbour, row: Person, *, denied: bool) -> None:
         """A second record is made where she has a second home, or where the list says nothing that tells it is she.
 
-        After 不是 only the year of birth tells that: a mother and a daughter may share a name and a telephone.
+        After 不是 a door alone does not tell that: a mother and a daughter may share a name and a door.
         """
         assert row.name == one.name
         if not one.record:
@@ -200,7 +200,9 @@ class Town:
         kept, taken = Person.objects.get(pk=one.record), list[str]()
         if len(one.homes) == 1:
             agree = [name for name in ("place_id", "phone") if getattr(kept, name) == getattr(row, name) != ""]
-            assert not agree or (denied and kept.birth_year is None), f"{one} is registered twice"
+            assert not agree or (denied and kept.birth_year is None and agree == ["place_id"]), (
+                f"{one} is registered twice"
+            )
             taken = ["home", *(["phone"] if row.phone else [])]
         merge_people(keep=kept, other=row, taken=taken, by=SYSTEM, now=self.now)
 

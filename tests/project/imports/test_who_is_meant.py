@@ -301,3 +301,17 @@ def test_another_entrance_in_a_later_list_does_not_join_strangers(town: Street) 
     run(ROLL, town.gh)
     assert "没有写单元" in run("姓名,门牌\n孙二,3-2-201\n", town.gh).problems[0].what
     assert counts(run("姓名,门牌\n孙二,3-2-201\n王秀兰,3-2-201\n", town.gh)) == (1, 0, 1)
+
+
+def test_no_does_not_double_somebody_who_has_no_year_of_birth(town: Street) -> None:
+    run("姓名,门牌,电话\n王秀兰,3-201,13800001234\n", town.gh)
+    head, moved = "姓名,门牌,电话,出生年份,同一位\n", "王秀兰,3-301,13800001234,1944,"
+    [problem] = run(f"{head}{moved}不是\n", town.gh).problems
+    assert "对得上" in problem.what
+    assert counts(run(f"{head}{moved}是\n", town.gh)) == (0, 1, 0)
+
+
+def test_no_registers_a_namesake_of_somebody_who_has_her_own_row(town: Street) -> None:
+    run("姓名,门牌,电话\n王秀兰,3-201,13800001234\n", town.gh)
+    both = "姓名,门牌,电话,同一位\n王秀兰,3-201,13800001234,\n王秀兰,3-301,13800001234,不是\n"
+    assert counts(run(both, town.gh)) == (1, 0, 1)

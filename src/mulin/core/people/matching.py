@@ -58,6 +58,7 @@ class Why(StrEnum):
     NUMBER = "number"  # her number belongs to another name
     LEFT = "left"  # registered as gone
     ELSEWHERE = "elsewhere"  # registered in another community
+    UNASKED = "unasked"  # answered with "not the same", but the row fits somebody who was not asked about
 
 
 @dataclass(frozen=True)
@@ -171,6 +172,27 @@ def match(said: Said, known: Iterable[Known], listed: Listed = ALONE) -> Answer:
     Answer(person=None, ask=(), why=None)
 
     """
+    return _denied(said, list(known), listed) if said.same is False else _match(said, known, listed)
+
+
+def _denied(said: Said, known: list[Known], listed: Listed) -> Answer:
+    """不是 holds for those whom the row leads to a question about, and for a namesake who only shares its door.
+
+    It may not have been said of anybody else whom the row fits, so that is a new question.
+    """
+    certain = [one for one in known if _says_all(said, one) or _beyond_question(said, one)]
+    if (answer := _match(said, certain, listed)) != Answer():
+        return answer
+    plain = said._replace(same=None)
+    asked = {one.pk for one in _match(plain, known, listed).ask}
+    she = _match(plain, [one for one in known if one.pk not in asked], listed).person
+    if she is None or she.pk < 0:
+        return Answer()
+    facts = _compare(said, she)
+    return Answer(ask=(she,), why=Why.UNASKED) if facts.phone > 0 or min(facts.door, facts.year) > 0 else Answer()
+
+
+def _match(said: Said, known: Iterable[Known], listed: Listed) -> Answer:
     sure: list[_Fit] = []
     likely: list[_Fit] = []
     asked: list[_Fit] = []
@@ -178,8 +200,6 @@ def match(said: Said, known: Iterable[Known], listed: Listed = ALONE) -> Answer:
         if one.name != said.name and _agree(said.year, one.year) < 0:
             continue  # somebody else of the household
         facts = _compare(said, one)
-        if said.same is False and not (_says_all(said, one, facts) or _beyond_question(said, one, facts)):
-            continue
         verdict = _verdict(said, one, facts, listed)
         if verdict is True or verdict is False:
             (sure if verdict else likely).append(_Fit(facts.weight, one))
@@ -340,13 +360,13 @@ def door_of(path: str) -> str:
     return path if community_path(path) != path else ""
 
 
-def _says_all(said: Said, one: Known, facts: _Facts) -> bool:
+def _says_all(said: Said, one: Known) -> bool:
     """Whether all that the row says is registered of her: then she came in with an earlier copy of the list."""
     wanted = (bool(said.year), bool(door_of(said.path)), bool(said.phone))
-    return one.name == said.name and (facts.year, facts.door, facts.phone) == wanted
+    return one.name == said.name and _compare(said, one)[:3] == wanted
 
 
-def _beyond_question(said: Said, one: Known, facts: _Facts) -> bool:
+def _beyond_question(said: Said, one: Known) -> bool:
     """Whether name, year and telephone are those of a resident here. Nobody asks about her, so 不是 meant another."""
     here = one.pk > 0 and not one.left and community_path(one.path) == community_path(said.path)
-    return here and one.name == said.name and facts.year > 0 and facts.phone > 0
+    return here and one.name == said.name and min(_agree(said.year, one.year), _agree(said.phone, one.phone)) > 0

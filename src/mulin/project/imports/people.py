@@ -118,6 +118,8 @@ class PeopleImport:
         if (said.year, said.phone, said.path) == (None, "", community_path(said.path)) and listed.twice(said):
             raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
         answer = residents.meant(said)
+        if answer.why is Why.UNASKED and answer.ask[0].pk in self._taken:  # that one has her own row
+            answer = matching.Answer()
         known = answer.person
         if (known and known.pk in self._taken) or (answer.why is Why.SEVERAL and all(one.pk < 0 for one in answer.ask)):
             raise Wrong("name", _("和前面一行重复了。是另一位，请写出生年份或电话，再在“同一位”这一列写“不是”。"))

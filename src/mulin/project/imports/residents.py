@@ -86,6 +86,11 @@ class Residents:
         """What to ask whoever brings the list, and how she answers."""
         who = _("；").join(self._described(one, reader) for one in answer.ask[:5])
         said = {"name": name, "who": who}
+        if answer.why is Why.UNASKED:
+            fits = _(
+                "写了“不是”，可是这一行和登记的%(who)s对得上。是这一位，请改成“是”；确实是另一位，请到“居民”里登记。"
+            )
+            return fits % said
         if len(answer.ask) > 1:
             return (
                 _(
