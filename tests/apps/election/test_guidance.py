@@ -15,6 +15,7 @@ from mulin.core.access.actions.tasks import take_task
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint
 from mulin.core.groups.models import Group
+from mulin.core.groups.serving import serving
 from mulin.core.language import short_day
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
@@ -167,3 +168,18 @@ def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
     assert "还是候选人" in heard(sixth)[-1]
     results.begin_offices(where="墙上", **hall.vote(["o-"] * 41).how)
     assert "上一届的主任任期到" in heard(world.li)[-1]
+
+
+@pytest.mark.parametrize("registered", [True, False])
+def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall, world, client, registered):
+    hall.nominate("丁一", "head").nominate("王二", "head").nominate("冯三").nominate("刘四")
+    for note in ("东区", "西区"):
+        she = add_person(name="李五", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
+        hall.nominate(she if registered else "李五", note=note)
+    hall.nominate("黄七").vote(["o-oooo-"] * 41).conclude()
+    both = ["李五（东区）", "李五（西区）"]
+    page = client.get(reverse("community", args=[world.gh.code])).content.decode()
+    assert all(f"<b>{name}</b>" in page for name in both)
+    members = [one for one in serving(world.committee.kind, world.gh.path, hall.today) if "李五" in one.name]
+    assert [one.name for one in members] == both
+    assert all(one.is_same(None, "李五") for one in members)  # a login of that name does not count her votes

@@ -170,13 +170,16 @@ def appoint(
     person: Person | None = None,
     holder_name: str = "",
     ends_on: date | None = None,
+    note: str = "",
 ) -> Office:
     """Give an office of the group to somebody for a term; one person may hold two. Writes no register entry.
 
-    The holder's name is public with the office. Without a person row `holder_name` says who it is.
+    The holder's name is public with the office. Without a person row `holder_name` says who it is. A `note` tells
+    her from a namesake and is kept in brackets behind the name.
     """
     need_at(by, "places.edit", group.place_path)
     office, name = tidy(title), person.name if person else clean_name(holder_name, 120)
+    name = f"{name}（{note}）"[:120] if note else name
     if not office or len(office) > LONGEST_TITLE:
         raise Refusal(_("请写职务，最多 40 个字。"))
     check_day(starts_on)

@@ -25,22 +25,24 @@ class Member:
     name: str
 
     def is_same(self, person: int | None, name: str) -> bool:
-        """Compare records where both have one, else names."""
-        return self.person.pk == person if self.person and person else name_key(self.name) == name_key(name)
+        """Compare records where both have one, else names. Notes in brackets count where both names have one."""
+        if self.person and person:
+            return self.person.pk == person
+        mine, other = (name_key(one).split("(", 1) for one in (self.name, name))
+        return all(a == b for a, b in zip(mine, other, strict=False))
 
 
 def serving(kind: str, path: str, day: date, until: date | None = None) -> list[Member]:
     """Everybody in a community's groups of a kind on a day, or at some time up to `until`; each once."""
     where = Q(group__kind=kind, group__place_path__startswith=path, starts_on__lte=until or day)
     where &= Q(ends_on=None) | Q(ends_on__gte=day)
+    offices = Office.objects.filter(where).select_related("person").order_by("pk")
+    noted = {row.person_id: row.holder_name for row in offices if "（" in row.holder_name}
     found = [
-        Member(row.person, row.person.name)
+        Member(row.person, noted.get(row.person_id, row.person.name))
         for row in Membership.objects.filter(where).select_related("person").order_by("pk")
     ]
-    found += [
-        Member(row.person, row.holder_name)
-        for row in Office.objects.filter(where).select_related("person").order_by("pk")
-    ]
+    found += [Member(row.person, row.holder_name) for row in offices]
     members: list[Member] = []
     for one in found:
         if not any(other.is_same(one.person.pk if one.person else None, one.name) for other in members):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection
 from datetime import date, datetime, timedelta
 from typing import Any
@@ -126,17 +127,26 @@ def begin_offices(
         _tell_meeting(held, by, now)
         _end_old(held, today, now)
         term: dict[str, Any] = {"starts_on": today, "ends_on": term_ends(today, rules.term_years)}
+        names = Counter(name_key(held.candidates[one].name) for keys in held.state.seated.values() for one in keys)
         for post, keys in held.state.seated.items():
             title = wording.OFFICES[rules.body][post]
             for row in (held.candidates[one] for one in keys):
+                note = row.note if names[name_key(row.name)] > 1 else ""
                 row.office = appoint(
-                    group=group, title=title, person=row.person, holder_name=row.name, by=SYSTEM, now=now, **term
+                    group=group,
+                    title=title,
+                    person=row.person,
+                    holder_name=row.name,
+                    note=note,
+                    by=SYSTEM,
+                    now=now,
+                    **term,
                 )
                 row.save(update_fields=["office"])
                 held.tell([row.person], f"您当选{title}，任期到 {term['ends_on']}。")
                 for one in held.pledges.get(row.pk, []):
                     if one.due_on:
-                        holder, due = f"{title}{row.name}", max(one.due_on, today)
+                        holder, due = f"{title}{row.office.holder_name}", max(one.due_on, today)
                         publish(PledgeMade(number, str(one.uuid), str(group.uuid), holder, one.text, due, by.ref, now))
         held.tell([one.person for one in held.candidates.values() if one.stands and not one.office], "这次您没有当选。")
 

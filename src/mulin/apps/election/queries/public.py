@@ -26,7 +26,7 @@ def holders(path: str, today: date) -> list[Holder]:
     rows = Candidate.objects.filter(
         election__place__path=path, office__starts_on__lte=today, office__ends_on__gte=today
     )
-    holder = ("office", "name", "office__title", "office__ends_on", "election__thread__number")
+    holder = ("office", "office__holder_name", "office__title", "office__ends_on", "election__thread__number")
     found: dict[int, Holder] = {}
     for row in rows.order_by("office", "pledges").values_list(
         *holder, "pledges__text", "pledges__due_on", "pledges__number"
