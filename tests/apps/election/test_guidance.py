@@ -130,6 +130,20 @@ def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, wor
     assert heard(world.wang)[1:] == ["经选举委员会审查，您是正式候选人了。", "这次投票作废了，要重新投，您还是候选人。"]
 
 
+@pytest.mark.parametrize("checker", ["周审", "周审的老伴"])
+def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall, world, checker):
+    late = add_person(name="周审", place=world.door, birth_year=1960, by=SYSTEM, now=hall.now)
+    add_person(name="周审的老伴", place=world.door, by=SYSTEM, now=hall.now)
+    rival = add_person(name="钱八", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
+    hall.seven().nominate(rival, checker=f"老严、{checker}").nominate(late)
+    assert "要换人再审查" in heard(rival)[-1]
+    with pytest.raises(Refusal, match="有 1 位候选人要换人重新审查"):
+        hall.print()
+    candidates.check(order=8, checker="老严", **hall.how)
+    assert len(hall.print().state.running.ballot.lines) == 9
+    assert list(checks.findings()) == []
+
+
 def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_from_the_count(world):
     poll = Poll(world.committee, "residents").register(2, hung=None)
     name, son = "阿依古丽·买买提", add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
@@ -145,6 +159,7 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     office, hers = signed_in("office-1", "office", world.street), reverse("election:candidate", args=[poll.number, 8])
     assert hers in office.get(reverse("election:candidates", args=[poll.number])).content.decode()
     assert "记下审查通过" in office.get(hers).content.decode()
+    assert office.post(hers, {"do": "check", "checker": son.name}).status_code == 422
     assert office.post(hers, {"do": "check", "checker": "选举委员会"}).status_code == 302
     with pytest.raises(Refusal, match="住一个门里"):
         poll.print().table((son, *CREW[1:]))

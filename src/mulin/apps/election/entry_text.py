@@ -19,6 +19,7 @@ TELL = {
     "candidate_nominated": _("提名了一位候选人"),
     "candidate_described": _("记下了候选人的设想和承诺"),
     "candidate_checked": _("一位候选人通过了审查"),
+    "candidate_check_lapsed": _("一位候选人要换人重新审查"),
     "candidate_withdrew": _("一位候选人退出了"),
     "box_added": _("设了一个票箱"),
     "box_removed": _("撤了一个票箱"),

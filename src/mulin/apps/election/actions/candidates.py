@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.election.actions.holding import Held, Who, holding, named
 from mulin.apps.election.actions.voters import against_age
 from mulin.apps.election.models import Candidate, Pledge
-from mulin.apps.election.policies import recused
+from mulin.apps.election.policies import concerned, recused
 from mulin.apps.election.queries.file import candidate_digest
 from mulin.apps.election.rules import marks, wording
 from mulin.core import gate
@@ -44,10 +44,27 @@ def _kin(held: Held, row: Candidate, said: Sequence[int]) -> list[str]:
 
 def _check(held: Held, row: Candidate, checker: str) -> None:
     row.checker = line(checker, 80, _("请写是谁审查的。"))
+    row.save(update_fields=["checker"])  # first: with it a name that was written in stands, and cannot check itself
     for name in marks.names(row.checker):
         held.need_apart(name)
     held.move("candidate_checked", key=str(row.order))
-    row.save(update_fields=["checker"])
+
+
+def _undo_checks(held: Held, row: Candidate) -> None:
+    """What she or her household checked before she stood has to be checked again. Who is elected stays so."""
+    elected = {key for keys in held.state.seated.values() for key in keys}
+    rivals = held.row.candidates.filter(withdrawn=False).exclude(checker="").select_related("person")
+    hers = {
+        checker
+        for checker in {one.checker for one in rivals}
+        if any(concerned(name).filter(pk=row.pk).exists() for name in marks.names(checker))
+    }
+    for one in rivals:
+        key = str(one.order)
+        if one.checker in hers and held.state.runners[key].checked and key not in elected:
+            held.move("candidate_check_lapsed", key=key)
+            said = f"审查您的{one.checker}，本人或者家里人也成了候选人，要换人再审查一次。您的提名不变。"
+            held.tell([one.person], said)
 
 
 def _set_apart(held: Held, row: Candidate) -> None:
@@ -110,6 +127,7 @@ def nominate(
             proposers=row.proposers,
             digest=candidate_digest(row, []),
         )
+        _undo_checks(held, row)
         if tidy(checker):
             _check(held, row, checker)
         held.tell([person], "您被提名为候选人。不愿意参选，请告诉选举委员会。")
@@ -160,6 +178,7 @@ def check(*, number: str, order: int, checker: str, by: Viewer, now: datetime, k
         _check(held, row, checker)
         if row.proposer == _BY.BALLOT:
             _set_apart(held, row)
+            _undo_checks(held, row)
         held.tell([row.person], f"经{row.checker}审查，您是正式候选人了。")
 
 

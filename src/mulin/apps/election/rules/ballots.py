@@ -76,6 +76,10 @@ def too_few(state: State, ballot: tally.Ballot) -> Iterator[str]:
 
 def against_candidates(state: State) -> Iterator[str]:
     """What is still wrong with the candidates."""
+    if lapsed := sum(one.lapsed and not one.withdrawn for one in state.runners.values()):
+        said = _("有 %(n)s 位候选人要换人重新审查：原来审查的人，本人或者家里人也成了候选人。请点名字记下。")
+        yield said % {"n": lapsed}
+        return
     waiting = sum(not (one.checked or one.withdrawn or one.written) for one in state.runners.values())
     if waiting and not state.rules.recommends:
         yield _("还有 %(n)s 位候选人没有审查资格。") % {"n": waiting}

@@ -25,6 +25,7 @@ STEPS: dict[str, Callable[[State, Fact, datetime], State]] = {
     "candidate_nominated": preparing.nominated,
     "candidate_described": preparing.described,
     "candidate_checked": preparing.checked,
+    "candidate_check_lapsed": preparing.check_lapsed,
     "candidate_withdrew": preparing.withdrew,
     "box_added": preparing.box_added,
     "box_removed": preparing.box_removed,

@@ -155,7 +155,13 @@ def checked(state: State, fact: Fact, _at: datetime) -> State:
     need(not state.running, PRINTED)
     need(not state.recommending, _("先由党员和居民推荐，再由上级党委确定候选人。"))
     need(not one.checked and not one.withdrawn, _("这一位已经审查过了，或者已经退出。"))
-    return _with(state, fact["key"], replace(one, checked=True))
+    return _with(state, fact["key"], replace(one, checked=True, lapsed=False))
+
+
+def check_lapsed(state: State, fact: Fact, _at: datetime) -> State:
+    """Whoever checked her has become a party to the election."""
+    need(not state.running, PRINTED)
+    return _with(state, fact["key"], replace(state.runners[fact["key"]], checked=False, lapsed=True))
 
 
 def withdrew(state: State, fact: Fact, at: datetime) -> State:

@@ -17,7 +17,10 @@ Fact = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class Runner:
-    """A candidate. `since` is how many votes were counted before she joined; `digest` covers her name and words."""
+    """A candidate. `since` is how many votes were counted before she joined; `digest` covers her name and words.
+
+    `lapsed`: she was checked by somebody who now stands or lives with a candidate, and waits for another check.
+    """
 
     posts: tuple[str, ...]
     digest: str
@@ -27,6 +30,7 @@ class Runner:
     written: bool = False
     since: int = 0
     withdrawn: str = ""
+    lapsed: bool = False
 
 
 @dataclass(frozen=True)
