@@ -13,10 +13,10 @@ BELOW = ["BG/GH/3/201/", "BG/GH/3", "BG/GH/3/", "BG/GH//3/", "BG/GH/3/%00"]
 
 
 @pytest.mark.parametrize("path", ["/matters/", "/rates/", "/rates/rows/"])
-@pytest.mark.parametrize("place", BELOW)
-def test_nobody_asks_from_door_to_door(world: World, path: str, place: str) -> None:
+def test_nobody_asks_from_door_to_door(world: World, path: str) -> None:
     make(world)
-    assert Client().get(path, {"span": 3, "place": place.replace("%00", "\x00")}).status_code == 404
+    for place in BELOW:
+        assert Client().get(path, {"span": 3, "place": place.replace("%00", "\x00")}).status_code == 404, place
     for above in ("", "BG/", "BG/GH/", "no-such"):
         assert Client().get(path, {"place": above}).status_code == 200
 
