@@ -9,6 +9,7 @@ from django.db.models import Count, Q, Window
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import voices
+from mulin.apps.voice.queries.counted import once
 from mulin.apps.voice.queries.matters import SHOWN, Row, counts, told
 from mulin.apps.voice.queries.paging import part
 from mulin.apps.voice.queries.voices import OpenStack
@@ -16,6 +17,7 @@ from mulin.apps.voice.rules.matter import LIVE
 from mulin.core.gate import Viewer
 
 FEW = 8
+STATES = ("running", "late", "proposals")
 
 
 @dataclass(frozen=True)
@@ -32,7 +34,7 @@ class Today:
 
 
 def today(viewer: Viewer, *, now: datetime) -> Today:
-    """Five questions, whatever there is."""
+    """At most six queries, however much there is."""
     here = viewer.scope("voice.read", lookup="below")
     sums = {"of_all": Window(Count("pk")), "late": Window(Count("pk", filter=Q(due_at__lte=now)))}
     waiting = list(voices.waiting(viewer).annotate(**sums)[:FEW])
@@ -42,7 +44,7 @@ def today(viewer: Viewer, *, now: datetime) -> Today:
         waiting=waiting,
         waiting_count=counted["of_all"],
         waiting_late=counted["late"],
-        counts=counts(here, "running", "late", "proposals", now=now),
+        counts=once(lambda: counts(here, *STATES, now=now), STATES, here, now=now),
         soon=told(part(soon, 0, FEW).values_list(*SHOWN), now=now),
         stacks=voices.open_stacks(viewer),
         to_ask=voices.to_ask(viewer).count(),
