@@ -93,6 +93,42 @@ def test_half_a_day_off_does_not_close_the_whole_day(written: str) -> None:
         read(written)
 
 
+@pytest.mark.parametrize(
+    ("written", "kept"),
+    [
+        ("周一至周五（节假日除外）9:00-17:00", "Mo-Fr 09:00-17:00; PH off"),
+        ("周一至周五（周三除外）9:00-17:00", "Mo-Tu,Th-Fr 09:00-17:00"),
+        ("每天（除周一）9:00-17:00", "Tu-Su 09:00-17:00"),
+        ("周二至周日（周一闭馆）9-17", "Tu-Su 09:00-17:00"),
+        ("工作日除周三外 8-12，14-17", "Mo-Tu,Th-Fr 08:00-12:00,14:00-17:00"),
+        ("周三休息，周一至周六 9:00-17:00", "Mo-Tu,Th-Sa 09:00-17:00"),
+        ("9:00-17:00（周一至周五）；周六 9:00-12:00", "Mo-Fr 09:00-17:00; Sa 09:00-12:00"),
+        ("9:00-17:00（周一至周五），节假日休息", "Mo-Fr 09:00-17:00; PH off"),
+        ("周末（9-17）", "Sa-Su 09:00-17:00"),
+    ],
+)
+def test_an_exception_is_not_about_the_days_before_it(written: str, kept: str) -> None:
+    found = read(written)
+    assert found
+    assert found.text == kept
+
+
+@pytest.mark.parametrize(
+    "written",
+    [
+        "工作日，节假日除外，9:00-17:00",
+        "周二至周日，周三休息，9:00-17:00",
+        "除周一 每天 9:00-17:00",
+        "9:00-17:00 周一至周五，节假日休息",
+        "9:00-17:00 周一至周五，周六 9:00-12:00",
+        "9:00-17:00，10:00-16:00（周末）",
+    ],
+)
+def test_days_that_may_belong_to_either_side_are_refused(written: str) -> None:
+    with pytest.raises(Refusal, match="开放时间"):
+        read(written)
+
+
 def test_hours_that_were_stored_with_an_overlap_are_still_read() -> None:
     stored = read("Su 08:00-20:00,09:00-12:00; Mo 12:00-10:00")
     assert stored

@@ -6,6 +6,7 @@ import re
 import unicodedata
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
+from itertools import pairwise
 
 from django.utils.translation import gettext as _
 
@@ -15,6 +16,7 @@ from mulin.core.refusals import Refusal
 from mulin.core.typed import arabic
 
 NOON = DAY // 2
+MOST_EXCEPTED = 4  # days excepted from hours that name no days; more than that are the days of those hours
 _DAYS = (
     {name.lower(): number for number, name in enumerate(SHORT)}
     | {sign: min(number, 6) for number, sign in enumerate("一二三四五六日天")}
@@ -25,7 +27,7 @@ _SETS = dict.fromkeys(("每天", "每日", "天天", "every day", "daily"), rang
     "周末": range(5, 7),
     "双休日": range(5, 7),
 }
-_WORDS = str.maketrans({"、": ",", "。": ";", "\n": ";", "(": " ", ")": " "})
+_WORDS = str.maketrans({"、": ",", "。": ";", "\n": ";"})
 _APART = re.compile(r"(?<=\d)\s+(?=[点时])")  # 20 点
 _COUNTED = re.compile(r"[一二三四五六七八九十]+(?=点|时|分|刻|小时)")
 _TOKEN = re.compile(
@@ -39,11 +41,11 @@ _TOKEN = re.compile(
     r"|(?P<half>上午|早上|早晨|清晨|凌晨|早(?=\d)|中午|下午|傍晚|晚上|晚(?=\d))"
     r"|(?P<next>次日|第二天)"
     r"|(?P<but>除了?)"
-    r"|(?P<time>\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点|时)|\d{1,2}(?=\s*(?:-|–|—|~|到|至|,|;|周|星期|礼拜|$))"
+    r"|(?P<time>\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点|时)|\d{1,2}(?=\s*(?:[-–—~到至,;()周]|星期|礼拜|$))"
     r"|(?:[01]\d|2[0-4])[0-5]\d)"
     r"|(?P<day>(?:每?周|星期|礼拜)(?:[一二三四五六日天]|[1-7](?![\d:点时.]))|[一二三四五六日天]|"
     r"(?:mon?|tue?|wed?|thu?|fri?|sat?|sun?|(?:mon|tues|wednes|thurs|fri|satur|sun)day)(?![a-z]))"
-    r"|(?P<to>[-–—~～到至]|to)|(?P<end>;)|(?P<skip>[\s,:和及逢]+|开放|营业|开门|办公|上班|时间)"
+    r"|(?P<to>[-–—~～到至]|to)|(?P<end>[;)])|(?P<aside>\()|(?P<skip>[\s,:和及逢]+|开放|营业|开门|办公|上班|时间)"
 )
 _TIME = re.compile(r"(?P<hour>\d{1,2}?)\D?(?P<minute>\d\d|半|[13]刻)?\D?")
 _NEXT, _WHOLE = {"次日", "第二天"}, {"24/7", "24小时", "全天", "全天候", "day and night", "24 hours"}
@@ -73,46 +75,68 @@ class _Reader:
         self.half, self.before = "", list[int]()  # the half of the day that is spoken of; the days of the last rule
         self.afternoon = False  # the times that are waiting were said to be in the afternoon
         self.daily = False  # the days that are waiting were called 每天
+        self.outside = 0  # so many of them stand before a bracket or 除, and the exception is not about them
+        self.bare = False  # the last rule named no days
 
     def settle(self) -> None:
         """Give the times to the days; without days to those just spoken of, else to all.
 
-        A later rule wins. It only adds to what was said before where it is for the same days, or for an afternoon.
-        每天 adds too, and leaves alone the days whose own hours it would overwrite.
+        A later rule wins, but opens no day that was closed. It only adds to what was said before where it is for the
+        same days, or for an afternoon. 每天 adds too, and leaves alone the days whose own hours it would overwrite.
         """
-        if len(self.times) % 2 or not self.times or self.holiday:
+        if len(self.times) % 2 or not self.times or self.holiday or self.but:
+            raise _Wrong
+        if not self.days and len(self.shut) > MOST_EXCEPTED and not self.before:  # 工作日 节假日除外 9-17
             raise _Wrong
         slots = {(start, end) for start, end in zip(self.times[::2], self.times[1::2], strict=True)}
-        days = self.days or self.before or [day for day in range(7) if day not in self.shut]
+        days = [day for day in self.days or self.before or range(7) if day not in self.shut]
         known = {slot for day in days for slot in self.week[day]}
         apart = all(end <= begin or stop <= start for begin, stop in known for start, end in slots)
         adds = apart and (self.afternoon or self.daily or not self.days or set(days) == set(self.before))
-        if not self.days and self.before and not apart:
+        if not days or (not self.days and self.before and not apart):
             raise _Wrong
         if self.daily and not adds:
             days = [day for day in days if day not in self.named] or days
+        bare = not self.days and (self.bare or not self.before)
         self._say(days, slots, adds=adds)
+        self.bare = bare
 
     def _say(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
+        if self.bare and len(set(self.days)) > MOST_EXCEPTED:  # 9-17 周一至周五，节假日休息
+            raise _Wrong
         for day in days:
             self.week[day] = self.week[day] | slots if adds else set(slots)
             self.named.add(day)
-            (self.shut.discard if slots else self.shut.add)(day)
+            if not slots:
+                self.shut.add(day)
         self.before = list(days) if slots else []
-        self.days, self.times, self.half, self.afternoon, self.daily = [], [], "", False, False
+        self.days, self.times, self.half, self.outside = [], [], "", 0
+        self.afternoon = self.daily = self.bare = False
+
+    def _stop(self, mark: str) -> None:
+        """A clause or a bracket ends."""
+        if self.but:  # 除周一
+            self._closed("", closed=True)
+        elif self.times and mark == ";":
+            self.settle()
+        elif self.days and self.bare and not (self.times or self.half or self.holiday):
+            self._days_behind()
+        self.outside = 0
+
+    def _days_behind(self) -> None:
+        """The hours that were given to all days are for those named behind them: 8:00-17:00（周一至周五）."""
+        slots = self.week[self.before[0]]
+        if any(end > start for (_begin, end), (start, _stop) in pairwise(sorted(slots))):  # 9-17，10-16（周末）
+            raise _Wrong
+        self.named -= set(self.before)
+        self.week = [set() if day in self.before else self.week[day] for day in range(7)]
+        self.bare = False
+        self._say([day for day in self.days if day not in self.shut], slots)
 
     def end(self) -> None:
         """Nothing follows."""
-        if self.but and self.days and not self.times:  # 除周一
-            self._closed("", closed=True)
-        if self.times or self.holiday:
-            self.settle()
-        if self.days and self.before == list(range(7)) and len(set(map(frozenset, self.week))) == 1:
-            slots = self.week[0]  # 8:00-17:00（周一至周五）
-            self.week = [slots if day in self.days else set() for day in range(7)]
-        elif self.days:
-            raise _Wrong
-        if not any(self.week):
+        self._stop(";")
+        if self.days or self.holiday or not any(self.week):
             raise _Wrong
 
     def take(self, kind: str, text: str) -> None:
@@ -127,15 +151,18 @@ class _Reader:
             self._time(text)
         elif kind in {"set", "day", "rest"}:
             self._day(text)
-        elif kind == "end" and self.times:
-            self.settle()
+        elif kind == "end":
+            self._stop(text)
+        elif kind == "aside":
+            self.outside = len(self.days)
         self.span = kind == "to" or (self.span and kind == "skip")
 
     def _begin(self, kind: str) -> None:
         if self.times:
             self.settle()
         self.holiday |= kind == "holiday"
-        self.but |= kind == "but"
+        if kind == "but":
+            self.but, self.outside = True, len(self.days)
 
     def _part(self, text: str) -> None:
         if text in _NEXT:
@@ -147,17 +174,21 @@ class _Reader:
     def _closed(self, text: str, *, closed: bool) -> None:
         if self.times:
             self.settle()
+        waiting, daily = self.days[: self.outside], self.daily  # 周一至周五（周三除外）9-17
+        if not (self.days[self.outside :] or self.holiday):
+            waiting = []
+        del self.days[: len(waiting)]
         if not self.days and not self.holiday and "holidays" not in text:
             raise _Wrong
         if self.holiday or "holidays" in text:
             self.holidays, self.holiday = not closed, False
-        if self.days and not closed:
+        if (self.days and not closed) or len(set(self.days)) < len(self.days):  # 周二至周日，周三休息
             raise _Wrong
         if self.days and self.half:
             self._close_half()
         elif self.days:
             self._say(self.days, set())
-        self.but = False
+        self.days, self.but, self.daily, self.outside = waiting, False, daily and bool(waiting), 0
 
     def _close_half(self) -> None:
         """周五下午休息 leaves the morning open; hours that run through noon do not say when that ends."""
@@ -172,9 +203,8 @@ class _Reader:
         if self.times:  # the next days begin without a mark between
             self.settle()
         if text in _SETS:
-            every = len(_SETS[text]) == len(self.week)  # 周一休息，每天 9-17
-            self.daily |= every
-            self.days += [day for day in _SETS[text] if not (every and day in self.shut)]
+            self.daily |= len(_SETS[text]) == len(self.week)
+            self.days += _SETS[text]
         elif text[:2] in {"其余", "其他"}:
             self.days = [day for day in range(7) if day not in self.named]
         else:
