@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import time, timedelta
 
 import pytest
 from django.db import connection
@@ -10,7 +10,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from mulin.apps.deliberation.models import Motion, Opinion, Remark, Speech
-from mulin.apps.deliberation.rules.arrivals import read
+from mulin.apps.deliberation.rules.arrivals import on, read
 from mulin.core.access.actions import issue_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Meeting
@@ -125,6 +125,33 @@ def test_a_sheet_is_read_as_people_write():
     assert [(one.who, one.door) for one in lines] == [("阿依古丽 买买提", "3幢201"), ("王桂芳", "")]
     assert [f"{one.came:%H:%M}" for one in lines] == ["07:05", "19:10"]
     assert f"{lines[1].went:%H:%M}" == "20:30"
+
+
+@pytest.mark.parametrize(
+    ("line", "came", "went"),
+    [
+        ("①王桂芳 3-201 18:55-20:30", time(18, 55), time(20, 30)),
+        ("（2）王桂芳 3-201 18:55来 20:30走", time(18, 55), time(20, 30)),
+        ("3 王桂芳3-201 １９：０５", time(19, 5), None),
+        ("3-201 王桂芳 晚上7点05 8点半走", time(19, 5), time(20, 30)),
+        ("王桂芳 3-201 6:55:10 0:30", time(18, 55), time(0, 30)),
+        ("李志强 19:00\n王桂芳 3-201 20:30走", time(19), time(20, 30)),
+    ],
+)
+def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
+    *_above, one = read(line)
+    begins = timezone.localtime().replace(hour=19, minute=0)
+    assert (one.who, one.door) == ("王桂芳", "3-201")
+    assert [at and on(begins, at).time() for at in (one.came, one.went)] == [came, went]
+    assert not went or on(begins, one.went) > begins
+
+
+def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():
+    left = "陆春梅、沈国强\n顾秀英 请假\n姓名 门牌 时间"
+    page = begin().does("sheet", sheet=f"{left}\n阿依古丽·买买提\nLi Ming")
+    assert [row.name for row in Attendance.objects.order_by("pk")] == ["阿依古丽·买买提", "Li Ming"]
+    assert f">{left}</textarea>" in page
+    assert "一行只写一位" in page
 
 
 def test_the_room_says_since_when_too_few_are_there_and_breaks_off():

@@ -196,6 +196,9 @@ def _on_sheet(sent: Sent, line: Arrival, start: datetime) -> Coming | Refusal:
         at = arrivals.on(start, line.came) if line.came else min(start, sent.at)
         went = arrivals.on(start, line.went) if line.went else None
         found = comers(line.who, sent.meeting, sent.by, sent.now, door=line.door)
+        if not (found or line.is_one_name):
+            said = _("没有查到“%(who)s”。一行只写一位的姓名、门牌和时间，别的话不写；名字分两段的，中间写“·”。")
+            return Refusal(said % {"who": line.who})
         comer = _one_of(found, line.who) if found else Comer(line.who, "")  # she was there, known or not
     except Refusal as refusal:
         return refusal
