@@ -18,6 +18,10 @@ SQUARE_METRES = {
     **dict.fromkeys(("公顷", "ha"), Decimal(10_000)),
 }
 TIMES_A_YEAR = {"半年": 2, "季": 4, "月": 12, "年": 1, "month": 12, "year": 1}
+_PERIOD = re.compile("|".join(TIMES_A_YEAR))
+# how often it is paid and in which year do not say what the sum is for: 年租金（按季支付）, 2026年月租金
+_ASIDE = re.compile(r"[每按]?(?:半年|[季月年])度?(?:支付|缴纳|[交付缴结])|\d{4}年(?=月)")
+_SEVERAL = re.compile(r"(?<![\d第])(?:[2-9]|[1-9]\d) ?(?:个?[月季]|年|months|years)|half")
 MOST_RISE = 100 * 100
 _FIGURE = re.compile(r"((?:[1-9]\d{0,2}(?:,\d{3}){1,4}|\d{1,13})(?:\.\d{1,18})?)([千万]?)(.*)")
 _TIMES = {"": 1, "千": 1000, "万": 10_000}
@@ -47,7 +51,7 @@ def area_unit(text: str) -> Decimal | None:
     """Square metres in the unit that a cell or the head of a column names."""
     written = typed.plain(text).lower()
     found = {size for name, size in SQUARE_METRES.items() if re.search(rf"(?<![a-z]){re.escape(name)}", written)}
-    return found.pop() if len(found) == 1 else None
+    return found.pop() if len(found) == 1 and not re.search("[万千]|公里", written) else None
 
 
 def area(text: str, unit: Decimal | None = None) -> int:
@@ -89,11 +93,11 @@ def yearly(text: str, head: str) -> int:
     where = (per or head).lower()
     if "/" in per or area_unit(where):
         raise Refusal(_("“%(text)s”像是单价。请写这份合同一年的租金总数。") % {"text": text.strip()[:40]})
-    times = next((times for word, times in TIMES_A_YEAR.items() if word in where), None)
-    if times is None:
+    periods = {TIMES_A_YEAR[word] for word in _PERIOD.findall(_ASIDE.sub("", where))}
+    if len(periods) != 1 or _SEVERAL.search(typed.arabic(where)):
         said = _("“%(text)s”是一年的还是一个月的？请把这一列叫作“年租金”，或者写成 1500元/月。")
         raise Refusal(said % {"text": text.strip()[:40]})
-    return fen(figure, head) * times
+    return fen(figure, head) * periods.pop()
 
 
 @lru_cache(maxsize=64)
