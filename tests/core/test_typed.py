@@ -56,6 +56,7 @@ def test_the_ways_to_write_one_day(text: str) -> None:
         ("0226-11-03", "年份"),
         ("2026-11-03 星期五", "星期"),
         ("2026-11-03—2026-11-05", "看不懂"),
+        ("2026-11-03 14:00-16:00", "看不懂"),
         ("2026-11-03前", "看不懂"),
         ("45356", "看不懂"),
         ("随便", "看不懂"),
@@ -86,6 +87,8 @@ def _counted(number: int) -> str:
         ("2026/11/3 8:05", time(8, 5)),
         ("2026-11-03T08:05:00+08:00", time(8, 5)),
         ("2026-11-03T00:05:00.000Z", time(8, 5)),
+        ("2026-11-02T19:05-05:00", time(8, 5)),
+        ("2026-11-02 19:05:00-05:00", time(8, 5)),
         ("2026年11月3日 上午8时5分", time(8, 5)),
         ("2026年11月3日8点零五分", time(8, 5)),
         ("2026.11.3 08:05", time(8, 5)),
@@ -110,10 +113,10 @@ def test_the_end_of_a_day_is_the_next_midnight() -> None:
     assert typed.moment("2026-11-03 24:00") == typed.moment("2026-11-04 0:00")
 
 
-@pytest.mark.parametrize("text", ["2026-11-03 8", "2026-11-03 25:00", "2026-11-03 上午12点", "2026-11-03 晚上1点"])
+@pytest.mark.parametrize("text", ["8", "25:00", "上午12点", "晚上1点", "9:00-10:00", "0900-1000"])
 def test_a_time_that_could_be_two_is_asked_about(text: str) -> None:
     with pytest.raises(Refusal, match="看不懂时间"):
-        typed.moment(text)
+        typed.moment(f"2026-11-03 {text}")
 
 
 def test_a_time_alone() -> None:
@@ -140,7 +143,7 @@ def test_a_year_that_is_none_is_asked_about(text: str) -> None:
 def test_whole_numbers() -> None:
     written = {"１２": 12, "12。": 12, "12.0": 12, "1,200": 1200, "十二": 12, "一百零二": 102, "一百二": 120, "-3": -3}
     assert {text: typed.whole(text) for text in written} == written
-    for text in ("12.5", ".5", "1,20", "12人", "3 4", "10万", "1e3", ""):
+    for text in ("12.5", ".5", "1,20", "12人", "3 4", "10万", "1e3", "二三十", "十五六", ""):
         with pytest.raises(Refusal, match="整数"):
             typed.whole(text)
 

@@ -30,6 +30,7 @@ _STOPS = "。.，,、；;"
 _DIGITS = {sign: value for value, sign in enumerate("零一二三四五六七八九")} | {"〇": 0, "○": 0, "0": 0, "两": 2}
 _TENS = {"十": 10, "百": 100, "千": 1000, "万": 10_000}
 _NUMERAL = re.compile(r"(?<!\d)[零〇○一二三四五六七八九两十百千][零〇○0一二三四五六七八九两十百千万]*+(?!\d)")
+_NO_COUNT = re.compile("[一二两三四五六七八九][零〇○0一二两三四五六七八九]")  # beside 十 or 百: 二三十, 十二零一
 
 _WEEKDAY = re.compile(r"[( ]*(?:星期|礼拜|周)([一二三四五六日天])[) ]*")
 _DAYS = (
@@ -58,7 +59,7 @@ _HALVES = {
 }
 _HALF = "|".join(_HALVES)
 _CLOCKS = tuple(
-    re.compile(rf"(?P<half>{_HALF})?{clock}(?P<after>am|pm)?(?P<zone>z|utc|[+-]\d\d:?\d\d)?")
+    re.compile(rf"(?P<iso>t)?(?P<half>{_HALF})?{clock}(?P<after>am|pm)?(?P<zone>z|utc|[+-]\d\d:?\d\d)?")
     for clock in (
         r"(?P<hour>\d{1,2})[:.](?P<minute>\d\d)(?:[:.](?P<second>\d\d)(?:\.(?P<part>\d{1,6})\d*)?)?",
         r"(?P<hour>\d{1,2})[点时](?:(?P<minute>\d{1,2})分?(?:(?P<second>\d{1,2})秒)?)?",
@@ -85,7 +86,7 @@ def plain(text: str) -> str:
 
 
 def arabic(text: str) -> str:
-    """The text with its Chinese numerals as digits, whether they name the digits or count.
+    """The text with its Chinese numerals as digits, whether they name the digits or count; 二三十 stays.
 
     >>> arabic("二〇二六年十一月三日"), arabic("三幢二零一"), arabic("一千零二十"), arabic("一百二")
     ('2026年11月3日', '3幢201', '1020', '120')
@@ -96,6 +97,8 @@ def arabic(text: str) -> str:
 def _digits(numeral: str) -> str:
     if not any(sign in _TENS for sign in numeral):
         return "".join(str(_DIGITS[sign]) for sign in numeral)
+    if _NO_COUNT.search(numeral):
+        return numeral
     total, digit, last = 0, 0, 10
     for sign in numeral:
         if sign == "万":
@@ -140,7 +143,7 @@ def _begin(text: str) -> tuple[date, str]:
         raise _refuse(_("请核对“%(text)s”的年份。"), text)
     if weekday and "一二三四五六日".index(weekday[1].replace("天", "日")) != read.weekday():
         raise _refuse(_("“%(text)s”的日期和星期对不上，请核对。"), text)
-    return read, written[found.end() :].replace(" ", "").removeprefix("t")
+    return read, written[found.end() :].replace(" ", "")
 
 
 def _time(written: str) -> tuple[timedelta, tzinfo] | None:
@@ -164,6 +167,8 @@ def _time(written: str) -> tuple[timedelta, tzinfo] | None:
         return read, ZONE
     if zone in {"z", "utc"}:
         return read, UTC
+    if zone[0] == "-" and not (found["iso"] or found["second"]):  # 9:00-10:00 is an hour, not a time in Hawaii
+        return None
     ahead = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))
     return (read, timezone(-ahead if zone[0] == "-" else ahead)) if ahead < timedelta(days=1) else None
 
