@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, time, timedelta
 
+from mulin.core.meetings.rules.pasting import name_and_door
 from mulin.core.places import address
 
 _WIDE = str.maketrans("０１２３４５６７８９：", "0123456789:")
-_RUNNING = re.compile(r"^\s*(?:\d{1,3}(?:[、)）]|[.．](?!\d)|\s+(?=[^\d\s]))|[(（]\d{1,3}[)）]|[①-⑳])")
 _CLOCK = re.compile(
     r"(?:[上中下]午|[早晚]上|傍晚)?(?<!\d)(?P<hour>[01]?\d|2[0-3])"
     r"(?:[:点](?P<minute>[0-5]\d)(?::[0-5]\d|分)?|点(?P<half>半)?)(?!\d)"
@@ -39,7 +39,7 @@ class Arrival:
 
 
 def _who_and_door(words: str) -> tuple[str, str]:
-    parts = [part for part in _APART.split(words) if part]
+    parts = [part for part in _APART.split(name_and_door(words) or words) if part]
     joined = _JOINED.fullmatch(parts[0]) if len(parts) == 1 else None
     if joined and address.parse(joined[2]):
         return joined[1], joined[2]
@@ -55,7 +55,7 @@ def read(sheet: str) -> Iterator[Arrival]:
     """
     above: time | None = None
     for typed in sheet.splitlines():
-        line = _RUNNING.sub("", typed.translate(_WIDE))
+        line = typed.translate(_WIDE)
         who, door = _who_and_door(_CLOCK.sub(" ", line))
         if not who:
             continue

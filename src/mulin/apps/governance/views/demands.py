@@ -23,8 +23,8 @@ from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.eligibility import AgeUnclear
-from mulin.core.meetings.queries.identity import name_and_door
 from mulin.core.meetings.queries.procedures import procedure_on
+from mulin.core.meetings.rules.pasting import name_and_door
 from mulin.core.meetings.rules.wording import figures
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf

@@ -12,6 +12,7 @@ from mulin.core.access.models import Login
 from mulin.core.access.naming import uuids_of
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance, Meeting
+from mulin.core.meetings.rules.pasting import name_and_door
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
@@ -19,18 +20,7 @@ from mulin.core.refusals import Refusal
 
 MOST_COLUMNS = 8
 UNREGISTERED = "不在册"  # typed behind a name: she is not the resident who has it
-_OTHER_COLUMNS = re.compile(r"^\s*\d+[.．、)）\s]\s*(?=[^\d\s幢栋号-])|\d[\d*]{9,}[\dXx]|\d+岁|(?<=\s)[男女](?=\s|$)")
 _WORD = re.compile(r"[^\s,，、;；()（）]+")
-_SPACED_NAME = re.compile(r"^([一-鿿]) ([一-鿿])(?= |$)")
-
-
-def name_and_door(line: str) -> str:
-    """A line from a table without its running number, sex, age, telephone or identity number.
-
-    >>> [name_and_door(line) for line in ("1. 王桂芳 女 3-201 13800001234", "2 王　芳 3幢202", "3 幢 201 王桂芳")]
-    ['王桂芳 3-201', '王芳 3幢202', '3 幢 201 王桂芳']
-    """
-    return _SPACED_NAME.sub(r"\1\2", " ".join(_OTHER_COLUMNS.sub(" ", line).split()))
 
 
 def _without_remarks(line: str, viewer: Viewer) -> str:
