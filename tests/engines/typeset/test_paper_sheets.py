@@ -11,9 +11,11 @@ from mulin.engines.typeset import (
     Column,
     Heading,
     Paragraph,
+    Signing,
     Space,
     Step,
     Steps,
+    Table,
     sheet,
 )
 from tests.engines.typeset import papers
@@ -254,3 +256,16 @@ def test_whoever_reads_english_finds_no_chinese_round_the_text(name, piece, engl
     assert chinese not in drawn
     assert chinese in plain
     assert english not in plain
+
+
+@pytest.mark.once
+@pytest.mark.parametrize(("names", "kept"), [(11, "第3次投票"), (46, "这次投票有效")])
+def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_with_words(names, kept):
+    blocks = []
+    for vote, rows in enumerate((names, 2, 2), 1):
+        table = Table([Column("姓名"), Column("赞成")], [["王", "3"]] * rows)
+        blocks += [Heading(f"第{vote}次投票"), Paragraph("有选举权的" * 12), table, Paragraph("这次投票有效" * 16)]
+    blocks += [Paragraph("退出的：周审"), Signing(["监票人", "主持人"])]
+    text = read("poster", papers.poster(kind="选举结果公告", blocks=blocks, paper="A3", dense=True))
+    assert text.count("选举结果公告") == text.count("（续）") + 1
+    assert re.search(f"{kept}.*监票人", text.rpartition("（续）")[2])

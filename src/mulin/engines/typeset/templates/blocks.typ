@@ -114,7 +114,7 @@
   if it.note != "" { block(above: 0.3em, text(size: 0.85em, fill: soft, it.note)) }
 })
 
-#let signing(it) = block(above: 1.8em, below: 0.6em, width: 100%, grid(
+#let signing(it) = block(above: 1.8em, below: 0.6em, width: 100%, sticky: true, grid(
   columns: (1fr, 1fr), column-gutter: 2em, row-gutter: 1.6em,
   ..it.who.map(name => grid(columns: (auto, 1fr), column-gutter: 0.4em, align: bottom, [#name], lined)),
 ))
@@ -147,8 +147,16 @@
   }
 })
 
-#let draw(blocks, boxed: false, crowded: false) = for it in blocks {
+// A short paragraph stays on the page of the table that it introduces, and the last two on that of the signatures.
+#let leads-on(blocks, n) = {
+  let kind(step) = if 0 <= n + step and n + step < blocks.len() { blocks.at(n + step).kind }
+  let signed = kind(1) == "signing" or (kind(1) == "paragraph" and kind(2) == "signing")
+  (signed or (kind(-1) == "heading" and kind(1) == "table")) and blocks.at(n).text.clusters().len() <= 400
+}
+
+#let draw(blocks, boxed: false, crowded: false) = for (n, it) in blocks.enumerate() {
   if it.kind == "heading" { head-of(it) }
+  else if it.kind == "paragraph" and leads-on(blocks, n) { block(width: 100%, sticky: true, breakable: false, par(it.text)) }
   else if it.kind == "paragraph" { par(it.text) }
   else if it.kind == "facts" { facts(it, boxed) }
   else if it.kind == "points" { points(it) }

@@ -45,7 +45,7 @@
 
 #let running-head(it, k) = context if counter(page).get().first() > 1 {
   set text(font: fonts.sans, size: 10.5pt * k, fill: soft)
-  fitted((10.5pt * k, 9pt * k, 8pt * k), [#it.community　#it.title.join()#if it.at("english", default: false) [ (continued)] else [（续）]])
+  fitted((10.5pt * k, 9pt * k, 8pt * k), [#it.community　#it.kind　#it.title.join()#if it.at("english", default: false) [ (continued)] else [（续）]])
 }
 
 #let signature(it, size, k, gap: 2.4) = block(width: 100%, above: calc.min(size, 21pt * k) * gap, breakable: false, align(right, {
