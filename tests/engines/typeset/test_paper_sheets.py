@@ -269,3 +269,7 @@ def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_w
     text = read("poster", papers.poster(kind="选举结果公告", blocks=blocks, paper="A3", dense=True))
     assert text.count("选举结果公告") == text.count("（续）") + 1
     assert re.search(f"{kept}.*监票人", text.rpartition("（续）")[2])
+
+
+def test_a_record_that_residents_fill_in_is_in_large_print():
+    assert 16 in sizes_of(sheet("record", papers.record(blocks=[Paragraph("每行只打一个勾。")], size=16)).pdf)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from datetime import date
 
 from django.utils.translation import gettext as _
@@ -48,9 +49,10 @@ def signatures(demand: Demand, day: date, link: str) -> typeset.Record:
 
 def ballot(meeting: Meeting, names: Iterable[str], day: date) -> typeset.Record:
     """One secret ballot on all members."""
-    columns = [typeset.Column(_("姓名"), 3), *(typeset.Column(str(one), 2, "center") for one in GRADES.values())]
+    columns = [typeset.Column(_("姓名"), 4), *(typeset.Column(str(one), 2, "center") for one in GRADES.values())]
     table = typeset.Table(columns, [[name, "", "", ""] for name in names], row_mm=14)
-    return _sheet(meeting, _("民主评议票"), [typeset.Paragraph(_("每行只打一个勾，不写自己的名字。")), table], day)
+    made = _sheet(meeting, _("民主评议票"), [typeset.Paragraph(_("每行只打一个勾，不写自己的名字。")), table], day)
+    return replace(made, size=16)
 
 
 def result(review: Review, day: date, link: str) -> typeset.Record:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 from django.utils.translation import gettext as _
@@ -35,10 +36,11 @@ def _section(title: str, text: str) -> list[Block]:
 
 def consent(file: File, day: date) -> list[Record]:
     """The parties' rights, and a row for each to tick and sign."""
-    answers = (Column(str(one), wide, "center") for one, wide in zip(rules.ANSWERS.values(), (14, 16, 18), strict=True))
-    columns = [Column(_("当事人"), 15), *answers, Column(_("签名"), 18)]
+    answers = (Column(str(one), wide, "center") for one, wide in zip(rules.ANSWERS.values(), (18, 20, 23), strict=True))
+    columns = [Column(_("当事人"), 13), *answers, Column(_("签名"), 17)]
     table = Table(columns, [[one.name, "", "", "", ""] for one in file.parties], row_mm=18)
-    return [_sheet(file, _("调解征询单"), [Paragraph(str(rules.PROVISIONS[0].text)), table], day)]
+    words = [Paragraph(str(rules.PROVISIONS[0].text)), Paragraph(_("请在自己那一行打一个勾，再签名。"))]
+    return [replace(_sheet(file, _("调解征询单"), [*words, table], day), size=14)]
 
 
 def agreement(file: File, day: date) -> list[Record]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import ClassVar
+from typing import ClassVar, Literal
 
 from mulin.engines.typeset import blocks, piece
 from mulin.engines.typeset.blocks import Block
@@ -38,6 +38,8 @@ class Record:
         In the foot.
     link, scan
         QR code at the head, and what it is for; may be empty.
+    size
+        Of the blocks, in points: larger for a short sheet that residents fill in themselves.
     english
         Whether the words of the foot are English.
 
@@ -57,6 +59,7 @@ class Record:
     link: str = ""
     scan: str = ""
     english: bool = False
+    size: Literal[12, 14, 16] = 12
 
     def __post_init__(self) -> None:
         piece.line("社区", self.community)
@@ -82,7 +85,8 @@ class Record:
             "title": paragraphs([self.title]),
             "number": self.number,
             "standing": flat(self.standing),
-            "blocks": blocks.content(self.blocks, ACROSS),
+            "blocks": blocks.content(self.blocks, ACROSS * 12 // self.size),
+            "size": self.size,
             "proof": flat(self.proof),
             "phone": self.phone,
             "day": english_day(self.day) if self.english else full_day(self.day),

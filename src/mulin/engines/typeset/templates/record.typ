@@ -38,6 +38,7 @@
   head(it)
   {
     set par(first-line-indent: (amount: 2em, all: true), spacing: 0.75em)
+    set text(size: it.size * 1pt)
     draw(it.blocks, boxed: true)
   }
   last(i)
