@@ -137,6 +137,7 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
     rival = add_person(name="钱八", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
     hall.seven().nominate(rival, checker=f"老严、{checker}").nominate(late)
     assert "要换人再审查" in heard(rival)[-1]
+    assert [one.row.name for one in plan.standing(hall.file) if one.lapsed] == ["钱八"]
     with pytest.raises(Refusal, match="有 1 位候选人要换人重新审查"):
         hall.print()
     candidates.check(order=8, checker="老严", **hall.how)

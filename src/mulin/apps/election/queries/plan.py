@@ -143,6 +143,7 @@ class Standing:
     withdrawn: str
     won: str
     pledges: list[Pledge]
+    lapsed: bool = False
 
     @property
     def proposed(self) -> str:
@@ -165,7 +166,9 @@ def standing(file: File) -> list[Standing]:
         if not one.written or key in won or key in later or state.rules.recommends:
             posts = _("、").join(wording.office(state.rules, post) for post in one.posts)
             pledges = file.pledges.get(row.pk, [])
-            found.append(Standing(row, posts, one.woman, one.checked, one.withdrawn, won.get(key, ""), pledges))
+            found.append(
+                Standing(row, posts, one.woman, one.checked, one.withdrawn, won.get(key, ""), pledges, one.lapsed)
+            )
     return found
 
 
