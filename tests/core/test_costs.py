@@ -39,6 +39,7 @@ def test_a_house_number_is_not_taken_for_the_number_of_the_line(text: str, name:
         "修3号楼", "路灯 800-1000", "路灯 800到1000", "路灯 1 500", "路灯 1万2", "长凳 3x500",
         "长凳 500元 x2", "长凳 每张500", "路灯 三四千", "路灯 3000多", "4600",
         "4600元 长凳 2", "路灯 0", "路灯 3,50", "路灯 1.234", "路灯 ４，６００", "路灯 3万",
+        "坡道 3000+500", "雨棚 每平米200", "粉刷 每层300", "扶手 3.000",
     ],
 )  # fmt: skip
 def test_what_could_be_misread_is_refused(line: str) -> None:

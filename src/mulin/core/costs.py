@@ -16,6 +16,7 @@ _FIGURE = r"(?:[1-9]\d{0,2}(?:,\d{3})+|[1-9]\d{0,11}|0)(?:\.\d{1,4})?"
 _CHINESE = "零一二两三四五六七八九十百千万"
 _AMOUNT = re.compile(rf"¥? ?(?:(?P<figure>{_FIGURE}) ?(?P<times>[千万]?)|(?P<words>[{_CHINESE}]+))")
 _ROUGHLY = re.compile("[一二两三四五六七八九]{2}")  # 三四千
+_THOUSANDS = re.compile(r"(?<![\d,])\d{1,3}\.\d{3}$")  # 3.000 may be 3,000
 _TIMES = {"": 100, "千": 100_000, "万": 1_000_000}
 _NUMBERED = re.compile(
     r"\s*(?:(?:\d{1,2}|[一二三四五六七八九十]{1,3})(?:[、）)]|[.．](?!\d))|[（(]\d{1,2}[)）]|[①-⑳])\s*"
@@ -24,8 +25,8 @@ _TWO_NUMERALS = re.compile(r"\s*(?:\d+、\d|[一二三四五六七八九十]+、
 _BETWEEN = " \t\u3000，,：:（(=—-"
 _COST_LAST = re.compile(rf"(.+?)([¥￥]?\s*\d[\d,.．]*\s*[千万]?|(?<=[{_BETWEEN}])[{_CHINESE}]+)")
 _UNCLEAR = re.compile(  # the name ends in part of a number or a price apiece, or holds an amount
-    r"(?:\d[百千万]?|[一二两三四五六七八九][十百千万])\s*[x~～到至]?$|(?:[×*]|\sx|每[个张盏只把台米套件棵户人份]|单价)$"
-    r"|\d\s*[元块](?:[\s,，]|$)"
+    r"(?:\d[百千万]?|[一二两三四五六七八九][十百千万])\s*[x~～到至+＋]?$|(?:[×*]|\sx|单价)$"
+    r"|每(?:[个张盏只把台米套件棵户人份条层根块处幢栋平㎡]|平方?米|平方)$|\d\s*[元块](?:[\s,，]|$)"
 )
 
 
@@ -47,7 +48,7 @@ def amount(text: str, unit: str = "") -> int:
         value = Decimal(found["figure"].replace(",", "")) * _TIMES[found["times"]]
     elif found and not _ROUGHLY.search(found["words"]) and (digits := typed.arabic(found["words"])).isdecimal():
         value = Decimal(digits) * 100
-    if not 0 < value <= LARGEST or value % 1:
+    if not 0 < value <= LARGEST or value % 1 or _THOUSANDS.search(_bare(text, unit)):
         raise Refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。") % {"text": text.strip()[:40]})
     return int(value)
 
