@@ -123,7 +123,8 @@ def test_a_fourth_photo_is_refused_and_nothing_is_recorded(world: World) -> None
 
 def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
     number = heard(world).voice.thread.number
-    for words in ({"title": "3幢201漏水"}, {"description": "3-201 的水管"}, {"where": "3 幢 201 室"}):
+    spoken = ({"description": text} for text in ("3-201 的水管", "3号楼的201", "三幢二楼201室", "3幢，201室"))
+    for words in ({"title": "3幢201漏水"}, *spoken, {"where": "3 幢 201 室"}):
         with pytest.raises(Refusal, match="不能写反映人的门牌"):
             opened(world, number, **words)
     opened(world, number, title="3 幢 202 门口漏水", where="3 幢二楼")

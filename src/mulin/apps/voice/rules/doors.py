@@ -10,6 +10,7 @@ from mulin.core.typed import arabic, plain
 
 TEXTS = ("title", "description", "where", "text", "what", "reason", "ground")  # of an entry: everybody reads them
 _HOUSE = r"(?P<house>\d{1,5})\s*(?:(?:号楼|幢|栋|座|组|队|楼|#)\s*-?\s*"
+_BEFORE_A_FLAT = re.compile(r"(?:(?<=[幢栋座元])|(?<=号楼))\s*[的,]?\s*(?:\d{1,2}[楼层]\s*[的,]?\s*)?(?=\d{3}|\d单元)")
 _WRITTEN = re.compile(
     rf"(?<![\d-]){_HOUSE}(?:(?P<unit>\d{{1,2}})\s*(?:单元|门|-)\s*)?(?P<door>\d{{1,5}})(?![\d-])"
     r"|-(?:(?P<entrance>\d{1,2})-)?(?P<number>\d{3,5})(?![\d-]))"  # 3-201; two short numbers are mostly something else
@@ -42,7 +43,7 @@ def doors_in(text: str) -> Iterator[Door]:
     >>> [*doors_in("三幢二〇一漏水")] == [*doors_in("3幢201")]
     True
     """
-    for found in _WRITTEN.finditer(arabic(plain(text))):
+    for found in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", arabic(plain(text)))):
         unit = found["unit"] or found["entrance"] or ""
         yield Door(found["house"], unit, found["door"] or found["number"])
 
