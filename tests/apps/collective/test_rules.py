@@ -89,6 +89,9 @@ def test_a_sum_is_shared_to_the_fen_and_the_largest_remainders_get_the_rest(fen,
     assert not up or min(up) >= max(down)
 
 
+KINDS = {"机动地": "land", "机耕路": "other", "机房": "building", "地下车库": "parking", "停车场地": "parking"}
+
+
 @pytest.mark.parametrize(
     ("read", "text", "meant"),
     [
@@ -103,6 +106,9 @@ def test_a_sum_is_shared_to_the_fen_and_the_largest_remainders_get_the_rest(fen,
         (measures.area_unit, "面积（万平方米）", None),
         (measures.rise, "5% every 3 years", (500, 3)),
         (measures.stake, "7.5股", 750),
+        *((lambda text: collective_words.kind(text, ""), *one) for one in KINDS.items()),
+        (collective_words.found, "协商（未经招标）", "agreed"),
+        *((collective_words.households, text, False) for text in ("非家庭承包", "家庭农场租赁")),
         (collective_words.months, "一年一交", 12),
         (collective_words.months, "每半年支付一次", 6),
         (collective_words.months, "一次性缴纳", 0),
@@ -119,6 +125,7 @@ def test_what_is_clear_is_read(read, text, meant):
         *((measures.fen, text) for text in ("1.200", "-5", "1234,56", "1e5")),
         (measures.rise, "0.05"),
         (measures.stake, "0"),
+        *((collective_words.found, text) for text in ("非公开招标", "未通过平台")),
         (lambda text: measures.yearly(text, "租金"), "1500"),
         (lambda text: measures.yearly(text, "租金（元/亩/年）"), "800"),
         *((lambda text: measures.yearly(text, "租金"), text) for text in ("45000元/3年", "9000/三个月", "800/两年")),

@@ -27,6 +27,12 @@ _KINDS = {  # the first that fits: 商铺用房 is a shop
     Kind.LAND: "地|田|林|园",
     Kind.OTHER: "其他|其它|设施|无形",
 }
+_ENDINGS = {  # these say what a thing is whatever stands before them: 机动地 is land, 机耕路 a road
+    Kind.LAND: "(?<!场)[地田]$",
+    Kind.PARKING: "车库$",
+    Kind.BUILDING: "机[房库]$",
+    Kind.OTHER: "[路桥渠]$",
+}
 _BROAD = "(?:非?经营性|资源性|固定|公益性)(?:资产)?"  # the accountant's classes, which do not say what a thing is
 _STATES = {
     State.GONE: "已?(?:处置|报废|拆除|出售|核销|征收)",
@@ -42,9 +48,10 @@ _MONTHS = {
     12: f"(?:每|按|一)?(?:年度?|12个月){_PAID}",
     0: "一次性?(?:[交付缴结]清|支付|缴纳|交纳)?",
 }
+_NO_DENIAL = "(?!.*[非未不没无])"  # 未经招标
 _FOUND = {
-    Found.PLATFORM: ".*(?:平台|交易中心|交易所).*",
-    Found.TENDER: ".*(?:招标|招租|竞价|竞标|竞拍|拍卖|招投标).*",
+    Found.PLATFORM: f"{_NO_DENIAL}.*(?:平台|交易中心|交易所).*",
+    Found.TENDER: f"{_NO_DENIAL}.*(?:招标|招租|竞价|竞标|竞拍|拍卖|招投标).*",
     Found.RENEWED: "续租|续签|续包",
     Found.AGREED: ".*(?:协商|协议|议价).*",
 }
@@ -62,7 +69,7 @@ def _one_of(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Cod
 def kind(text: str, name: str) -> str:
     """What an asset is; where the sheet gives only a class of the accounts, by the end of its name."""
     said = name_key(name)[-3:] if re.fullmatch(_BROAD, name_key(text)) else name_key(text)
-    found = next((code.value for code, pattern in _KINDS.items() if re.search(pattern, said)), None)
+    found = next((code.value for code, pattern in (*_ENDINGS.items(), *_KINDS.items()) if re.search(pattern, said)), "")
     return found or _one_of(text, {code.value: pattern for code, pattern in _KINDS.items()}, Kind.choices)
 
 
@@ -86,4 +93,4 @@ def found(text: str) -> str:
 
 def households(text: str) -> bool:
     """Whether it is land that households hold by contract, and no lease."""
-    return "家庭" in text or "household" in text.lower()
+    return re.search("(?<!非)家庭(?!农场)|(?<!non-)household", text.lower()) is not None
