@@ -30,6 +30,8 @@ FILLED = Filled("60-74", {"q1": [1]})
     [
         ("number", "１２", [12]),
         ("number", "二十三", [23]),
+        ("number", "一百二", [120]),
+        ("number", "1,200", [1200]),
         ("number", "三顿", [3]),
         ("number", " ", []),
         ("one", "２", [2]),
@@ -52,6 +54,7 @@ def test_what_people_write_is_understood(kind: str, typed: str, read: list[int])
     ("kind", "typed", "said"),
     [
         ("number", "七八顿", "看不出是多少"),
+        ("number", "3，4", "看不出是多少"),
         ("number", "很多", "看不出是多少"),
         ("number", "-3", "看不出是多少"),
         ("number", "99999999", "看不出是多少"),

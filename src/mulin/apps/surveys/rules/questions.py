@@ -26,10 +26,7 @@ MOST_LONG = 5  # budgets and lists of statements; each takes much of a page
 LARGEST = 1_000_000
 TYPO = 6  # signs that may differ in a correction of wording; more would be another question
 AGES = ((0, 17), (18, 34), (35, 59), (60, 74), (75, 120))
-DIGITS = {"〇": 0, "零": 0, "一": 1, "二": 2, "两": 2, "三": 3, "四": 4, "五": 5, "六": 6, "七": 7, "八": 8, "九": 9}
-UNITS = {"十": 10, "百": 100, "千": 1000}
 MOST_DIGITS = 20  # typed in one go; longer ones are no ticks
-TEN_THOUSAND = 10_000
 ABOUT = re.compile(
     r"(?<![〇零一二两三四五六七八九])[一二两三四五六七八九]{2}(?![〇零一二两三四五六七八九])"
 )  # 七八, 五六十
@@ -154,21 +151,6 @@ def shown(asked: Question, values: Mapping[str, Sequence[int]]) -> bool:
     return not asked.when or bool(set(asked.among) & set(values.get(asked.when, ())))
 
 
-def _chinese(text: str) -> int | None:
-    """三百二十五 as 325; None when it is no such number."""
-    total = part = digit = 0
-    for sign in text:
-        if sign in DIGITS:
-            digit = digit * 10 + DIGITS[sign] if digit else DIGITS[sign]
-        elif sign in UNITS:
-            part, digit = part + (digit or 1) * UNITS[sign], 0
-        elif sign == "万":
-            total, part, digit = total + (part + digit or 1) * TEN_THOUSAND, 0, 0
-        else:
-            return None
-    return total + part + digit
-
-
 def whole(text: str) -> int | None:
     """A whole number however it was written down; None when it is none, or two at once (七八: seven or eight).
 
@@ -177,12 +159,11 @@ def whole(text: str) -> int | None:
     >>> whole("七八"), whole("五六十"), whole("两三百")
     (None, None, None)
     """
-    plain = unicodedata.normalize("NFKC", text).strip().replace(",", "")
-    if re.fullmatch(r"[0-9]{1,9}", plain):
-        return int(plain)
-    if ABOUT.search(plain):
+    try:
+        number = typed.whole(text)
+    except Refusal:
         return None
-    return _chinese(plain) if plain else None
+    return None if number < 0 or ABOUT.search(text) else number
 
 
 def _cut(typed: str, top: int) -> list[list[str]]:
