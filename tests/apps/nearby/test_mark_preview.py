@@ -76,3 +76,9 @@ def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
 def test_enter_on_the_map_puts_no_point_into_its_corner(worker: Client) -> None:
     shown = worker.post(reverse("nearby:mark", args=["gate"]), {"community": "GH", "spot560.x": "0", "spot560.y": "0"})
     assert shown.context["placing"].points == []
+
+
+def test_a_raised_or_circled_digit_is_no_width_of_the_map(worker: Client) -> None:
+    asked = {"at": write_points([tuple(town.at(0, 0).values())])}
+    answers = [worker.get(reverse("nearby:map"), {**asked, "half": half}).status_code for half in ("200", "²", "①")]
+    assert answers == [200, 404, 404]

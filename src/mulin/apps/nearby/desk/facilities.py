@@ -46,7 +46,7 @@ def picture(request: Request) -> HttpResponse:
     """A piece of the map as a picture: the one that is a button in forms."""
     known, at = ground(timezone.now()), read_points(request.GET.get("at", ""))
     half, points = request.GET.get("half", ""), read_points(request.GET.get("points", ""))
-    if known is None or not at or points is None or not half.isdigit() or not 0 < int(half) <= 3000:
+    if known is None or not at or points is None or not half.isdecimal() or not 0 < int(half) <= 3000:
         raise Http404
     shown = Frame(*map_svg.spot_of(known, *at[0]), int(half))
     drawn = map_svg.picture(known, shown, points, label=_("地图"))

@@ -98,6 +98,6 @@ def placing(
     """The map as the form says it was, or as it begins."""
     middle = read_points(data.get("at", "")) or [start]
     half = data.get("half", "")
-    wide = int(half) if half.isdigit() and LEAST <= int(half) <= MOST else START
+    wide = int(half) if half.isdecimal() and LEAST <= int(half) <= MOST else START
     typed = read_points(data["points"]) if "points" in data else points
     return Placing(ground, middle[0], wide, typed or [], many)

@@ -29,7 +29,7 @@ def standing(request: Request) -> HttpResponse:
     paths = [place.path for place in places]
     by_age = people.behind(known, now)
     age = request.GET.get("age", "")
-    chosen = int(age) if age.isdigit() and int(age) < len(AGES) else None
+    chosen = int(age) if age.isdecimal() and int(age) < len(AGES) else None
     some = by_age.sum(axis=1) if chosen is None else by_age[:, chosen]
     answers = [circle.answer(known, pace) for pace in SIDE_BY_SIDE]
     served = [within(one) for one in answers]
