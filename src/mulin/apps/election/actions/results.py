@@ -132,7 +132,7 @@ def begin_offices(
             title = wording.OFFICES[rules.body][post]
             for row in (held.candidates[one] for one in keys):
                 note = row.note if names[name_key(row.name)] > 1 else ""
-                row.office = appoint(
+                row.office = office = appoint(
                     group=group,
                     title=title,
                     person=row.person,
@@ -146,7 +146,7 @@ def begin_offices(
                 held.tell([row.person], f"您当选{title}，任期到 {term['ends_on']}。")
                 for one in held.pledges.get(row.pk, []):
                     if one.due_on:
-                        holder, due = f"{title}{row.office.holder_name}", max(one.due_on, today)
+                        holder, due = f"{title}{office.holder_name}", max(one.due_on, today)
                         publish(PledgeMade(number, str(one.uuid), str(group.uuid), holder, one.text, due, by.ref, now))
         held.tell([one.person for one in held.candidates.values() if one.stands and not one.office], "这次您没有当选。")
 
