@@ -87,7 +87,7 @@ def lend() -> bool:
     if kept.exists():
         shutil.copyfile(kept, name)
         return True
-    with closing(sqlite3.connect(name)) as database:  # tests/project/test_move.py migrates SQLite from nothing
+    with closing(sqlite3.connect(name)) as database:  # tests/promises runs the dumped migrations on SQLite
         database.executescript(DUMP.read_text(encoding="utf-8"))
     return False
 

@@ -21,13 +21,13 @@ TOGETHER = {
 ALONE = {"tests/project/test_who_sees_what.py", "tests/project/demo/test_days.py"}  # each test builds its own
 LONGEST = (
     "the pages",
-    "migrating",
     "the walk",
     "the demo",
+    "tests/promises/test_installations.py",
+    "migrating",
     "tests/project/year/",
     "tests/project/test_cut_off.py",
     "tests/project/test_two_schemas.py",
-    "tests/promises/test_installations.py",
     "tests/trust/test_database_restart.py",
     "tests/project/test_restore.py",
     "tests/project/test_package.py",

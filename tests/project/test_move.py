@@ -30,7 +30,6 @@ Series.objects.create(place_code="ZZ", year=2026, last=2**31 - 1)
 Person.objects.filter(pk=town.world.wang.pk).update(name="𠮷𪚥𫝀" * 3, name_key="𠮷")
 wording = "“引号'\\\\\\t\\n制表"
 town.world.wang.consents.create(purpose="words", wording=wording, given_at=timezone.now(), recorded_by="x")
-print(town.first)
 """
 
 
@@ -66,7 +65,7 @@ from mulin.core.people.models import Person
 print(a.missing(), Sealed.objects.create(text='').pk)
 print(Sealed.objects.filter(text={SAID!r}).count(), Person.objects.filter(name__contains='𪚥').count())
 """
-# Migrating from nothing takes over a minute: only the way back into a file does it.
+# Migrating from nothing takes over a minute, so a target gets its tables ready-made and `migrate` finds nothing to do.
 FURNISHED = """
 import os, sys
 from pathlib import Path
@@ -88,7 +87,7 @@ def run(url, words, failed):
             os.kill(os.getpid(), SIGNAL)
     plain(url, words, failed)
 command._run = run
-sys.exit(cli.main(["move", "--to", TARGET, "--schema", "street_a"]))
+sys.exit(cli.main(["move", "--to", TARGET, "--schema", SCHEMA]))
 """
 HINDERED = """
 import sqlite3
@@ -114,6 +113,11 @@ attempt(TARGET, "street_w")
 """
 
 
+def move(target: str, schema: str = "", killed_by: int = 0) -> str:
+    """The script of a move; that signal ends it as soon as the target has its tables."""
+    return f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n{FURNISHED}{MOVE}"
+
+
 @pytest.fixture(scope="module")
 def digests(source: Home) -> str:
     return source.ask(DIGESTS)
@@ -123,19 +127,23 @@ def digests(source: Home) -> str:
 def moved(source: Home, database: str) -> Home:
     """The installation on PostgreSQL, where it came at the second try; the source is as it was."""
     before = (source.folder / "mulin.sqlite3").read_bytes()
-    killed = source.script(f"TARGET, SIGNAL = {database!r}, {signal.SIGKILL:d}\n{FURNISHED}{MOVE}")
+    killed = source.script(move(database, "street_a", signal.SIGKILL))
     assert killed.returncode == -signal.SIGKILL, killed.stderr
     assert listing(database) == {"street_a_moving"}, "a half installation under the name of a whole one"
-    source.ask(f"TARGET, SIGNAL = {database!r}, 0\n{FURNISHED}{MOVE}")  # verifies the target
+    source.ask(move(database, "street_a"))  # verifies the target
     assert listing(database) == {"street_a"}
     assert (source.folder / "mulin.sqlite3").read_bytes() == before
     return Home(source.folder, with_schema(database, "street_a"))
 
 
-def test_back_into_a_file(moved: Home, digests: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize("tables", ["ready-made", pytest.param("migrated", marks=pytest.mark.soak)])
+def test_back_into_a_file(moved: Home, digests: str, tmp_path: Path, tables: str) -> None:
     """It stands before the test that writes to the moved installation."""
     back = tmp_path / "back" / "mulin.sqlite3"
-    moved.succeeds("move", "--to", f"sqlite:///{back}")
+    if tables == "migrated":
+        moved.succeeds("move", "--to", f"sqlite:///{back}")
+    else:
+        moved.ask(move(f"sqlite:///{back}"))
     assert Home(back.parent).ask(DIGESTS) == digests
     assert [path.name for path in back.parent.iterdir()] == ["mulin.sqlite3"]
 

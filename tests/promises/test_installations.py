@@ -5,6 +5,7 @@ from __future__ import annotations
 import csv
 import io
 import json
+import os
 import shutil
 import sqlite3
 import subprocess
@@ -17,10 +18,11 @@ from typing import Any
 import icalendar
 import psycopg
 import pytest
-from django.db import connection
 from lxml import etree
 
-from tests.cluster import binaries
+from mulin.core.labels import model_of, stored_label
+from mulin.project.backup import keys_file, opening, restoring
+from tests.cluster import binaries, empty_database
 from tests.project.homes import Home, new_home
 from tests.trust.servers import server
 
@@ -34,6 +36,12 @@ KEPT = (
     "SELECT number, title FROM records_thread",
     "SELECT number, hash FROM timebank_row",
 )
+COLUMNS = "SELECT m.name, c.* FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'"
+MIGRATE_TO = """
+from django.db import connection
+from django.db.migrations.executor import MigrationExecutor
+MigrationExecutor(connection).migrate({})  # the command would go on to fill tables that are not there yet
+"""
 
 
 def unpack(commit: str, folder: Path) -> Home:
@@ -77,24 +85,24 @@ def upgrade(home: Home, step: str = "migrate") -> None:
     assert [table for table in sizes.keys() & after.keys() if after[table] < sizes[table]] == []
 
 
-def restores_with_keys_of_today(upgraded: Home, commit: str, folder: Path) -> None:
+def restores_with_keys_of_today(upgraded: Home, commit: str, home: Home) -> None:
     """The erased rows belong to models that have moved to other apps since the set was made."""
     tables = {
         "SELECT id FROM voice_surveyanswer": "surveys.SurveyAnswer",
         "SELECT id FROM voice_diaryentry": "diary.DiaryEntry",
     }
-    original, backups = unpack(commit, folder), folder / f"backups-{connection.vendor}"
+    folder = home.folder.parent
+    original, backups = unpack(commit, folder), folder / ("backups-postgresql" if home.url else "backups-sqlite")
     erase = f"for label in {[*tables.values()]}: apps.get_model(label).objects.earliest('pk').delete()"
     upgraded.ask(f"from django.apps import apps\n{erase}")
     upgraded.succeeds("backup")
     shutil.copy(max((upgraded.folder / "backups" / "keys").iterdir()), backups / "keys")
-    with new_home(folder / "restored") as home:
-        told = home.succeeds("restore", str(backups))
-        assert ("migrations applied" in told, "!" in told) == (True, False)
-        assert len(rows(original, *tables) - rows(home, *tables)) == len(tables)
-        assert rows(home, *tables) == rows(upgraded, *tables)
-        assert rows(original, KEPT[0]) <= rows(home, KEPT[0])
-        assert rows(upgraded, *KEPT[1:]) <= rows(home, *KEPT[1:])
+    told = home.succeeds("restore", str(backups))
+    assert ("migrations applied" in told, "!" in told) == (True, False)
+    assert len(rows(original, *tables) - rows(home, *tables)) == len(tables)
+    assert rows(home, *tables) == rows(upgraded, *tables)
+    assert rows(original, KEPT[0]) <= rows(home, KEPT[0])
+    assert rows(upgraded, *KEPT[1:]) <= rows(home, *KEPT[1:])
 
 
 @pytest.fixture(scope="module")
@@ -106,20 +114,56 @@ def first(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Home]:
 
 
 @pytest.mark.once
-def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today(first: Home, tmp_path: Path) -> None:
-    restores_with_keys_of_today(Home(shutil.copytree(first.folder, tmp_path / "copy")), FIRST, tmp_path)
+def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today(
+    first: Home, postgres_url: str, tmp_path: Path
+) -> None:
+    """The set is that of PostgreSQL, so that the later migrations meet these rows once on each database."""
+    with empty_database(postgres_url, f"restored_{os.getpid()}") as url:
+        upgraded = Home(shutil.copytree(first.folder, tmp_path / "copy"))
+        restores_with_keys_of_today(upgraded, FIRST, Home(tmp_path / "restored", url))
+
+
+@pytest.mark.once
+def test_the_earlier_migrations_still_make_the_tables_of_the_oldest_database(tmp_path: Path) -> None:
+    old, new = unpack(FIRST, tmp_path), Home(tmp_path / "new")
+    applied = "SELECT app, name FROM django_migrations"
+    last = {app: name for _query, app, name in sorted(rows(old, applied))}
+    new.ask(MIGRATE_TO.format([*last.items()]))
+    assert rows(new, applied, COLUMNS) == rows(old, applied, COLUMNS)
+
+
+@pytest.mark.once
+@pytest.mark.parametrize("commit", [FIRST, RELEASE])
+def test_an_old_set_opens_and_its_keys_name_models_of_today(commit: str, tmp_path: Path) -> None:
+    """Rows of a model that a restore looks for under another name would not be erased again."""
+    unpack(commit, tmp_path)
+    with opening.opened(tmp_path / "backups-sqlite", None, tmp_path) as found:
+        keys = restoring.newest_keys(found, opening.keys_files(found.folder, None), tmp_path / "plain")
+        restoring.fit(found, keys)
+        assert found.damaged == []
+    assert keys.living.keys() >= {"voice.SurveyAnswer", "voice.DiaryEntry"}
+    assert keys.living.keys() <= {stored_label(model) for model in keys_file.rolled()}
+    for label, _dot, name in (field.rpartition(".") for field in keys.emptied):
+        assert hasattr(model_of(label), name)
 
 
 @pytest.mark.postgresql
-def test_a_backup_restores_without_what_was_erased_since(tmp_path: Path) -> None:
-    answers, as_recorded = "SELECT id FROM voice_surveyanswer", Home(tmp_path / FIRST)
-    with recorded(FIRST, tmp_path) as original, new_home(tmp_path / "restored") as home:
-        original.succeeds("backup")  # over the tables of that day
-        assert "!" not in home.succeeds("restore", str(tmp_path / "backups-postgresql"))
-        assert rows(as_recorded, *KEPT) <= rows(home, *KEPT)
-        assert len(rows(as_recorded, answers) - rows(home, answers)) == 1
+def test_a_backup_is_made_over_the_oldest_tables(tmp_path: Path) -> None:
+    with recorded(FIRST, tmp_path) as home:
+        home.succeeds("backup")
 
 
+@pytest.mark.once
+def test_a_demo_that_lacks_a_migration_upgrades_itself(first: Home, tmp_path: Path) -> None:
+    home = Home(shutil.copytree(first.folder, tmp_path / "copy"), extra={"MULIN_MODE": "demo"})
+    with closing(sqlite3.connect(home.folder / "mulin.sqlite3")) as plain:
+        plain.executescript("DROP TABLE django_session; DELETE FROM django_migrations WHERE app = 'sessions'")
+    home.succeeds("demo", "--no-serve")
+    assert "django_session" in counts(home)
+    assert rows(home, *KEPT) == rows(first, *KEPT)
+
+
+@pytest.mark.soak
 @pytest.mark.once
 def test_the_demo_of_the_release_upgrades_itself(tmp_path: Path) -> None:
     with recorded(RELEASE, tmp_path) as home:
@@ -128,12 +172,23 @@ def test_the_demo_of_the_release_upgrades_itself(tmp_path: Path) -> None:
 
 
 @pytest.mark.soak
+@pytest.mark.postgresql
+def test_a_backup_restores_with_the_later_keys_of_its_day(tmp_path: Path) -> None:
+    answers, as_recorded = "SELECT id FROM voice_surveyanswer", unpack(FIRST, tmp_path)
+    with new_home(tmp_path / "restored") as home:
+        assert "!" not in home.succeeds("restore", str(tmp_path / "backups-postgresql"))
+        assert rows(as_recorded, *KEPT) <= rows(home, *KEPT)
+        assert len(rows(as_recorded, answers) - rows(home, answers)) == 1
+
+
+@pytest.mark.soak
 @pytest.mark.parametrize("commit", sorted(path.name.split(".")[0] for path in ARCHIVES.iterdir()))
 def test_every_database_upgrades_and_every_backup_restores(commit: str, tmp_path: Path) -> None:
     with recorded(commit, tmp_path) as home:
         upgrade(home)
         if (tmp_path / "backups-sqlite").exists():
-            restores_with_keys_of_today(home, commit, tmp_path)
+            with new_home(tmp_path / "restored") as restored:
+                restores_with_keys_of_today(home, commit, restored)
 
 
 @pytest.mark.sqlite_first
