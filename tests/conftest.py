@@ -7,6 +7,7 @@ import os
 from collections.abc import Iterator
 from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 from typing import TYPE_CHECKING
 
 import pytest
@@ -122,6 +123,16 @@ def _files_in_a_folder_of_their_own(settings: object, _folders: Iterator[Path]) 
     folder = next(_folders)
     folder.mkdir()
     settings.MEDIA_ROOT = folder  # type: ignore[attr-defined]
+
+
+@pytest.fixture
+def _unset_paper(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A PDF is the text that would stand on it: that can be searched, and costs no typesetting."""
+
+    def sheet(_name: str, data: object, **_more: object) -> SimpleNamespace:
+        return SimpleNamespace(pdf=f"%PDF- {data!r} %%EOF".encode(), pages=1, missing=())
+
+    monkeypatch.setattr("mulin.engines.typeset.sheet", sheet)
 
 
 def pytest_collection_finish() -> None:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import timedelta
+from functools import lru_cache
 
 import pytest
 from django.http import HttpResponse, HttpResponseNotFound
@@ -14,7 +16,8 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import answering, intake, matters
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.core.access.viewers import SLIPS
+from mulin.core.access.backend import LoginBackend
+from mulin.core.access.viewers import SLIPS, viewer_of
 from mulin.core.pages import Admission
 from mulin.core.records.days import local_day
 from tests.browsers import signed_in
@@ -156,25 +159,36 @@ def look_at(answer: HttpResponse, *, rule: Admission, visitor: str, enters: bool
 
 
 @pytest.fixture
-def _plain_404(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Most doors stay shut, and the page that says so is dear."""
+def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Each login and its roles are read once, and 404 is bare: most answers are 404, and its page is dear."""
+    monkeypatch.setattr(LoginBackend, "get_user", staticmethod(lru_cache(LoginBackend().get_user)))
+    monkeypatch.setattr("mulin.core.access.viewers.viewer_of", lru_cache(viewer_of))
     monkeypatch.setattr("mulin.project.urls.handler404", lambda _request, exception: HttpResponseNotFound())
 
 
-def asks(visitor: str, method: str, pattern: URLPattern, world: World, *, turn: int) -> bool:
-    """Whether this visitor sends that request. Everybody does, but where one answer stands for all."""
+def asking(method: str, pattern: URLPattern, where: str, world: World, *, turn: int) -> Sequence[str]:
+    """Who sends that request. Where one answer stands for several visitors, they take turns; in soak all ask."""
     rule = admission(pattern)
     assert rule is not None
+    if os.environ.get("MULIN_SOAK"):
+        return VISITORS
     if method.upper() not in rule.methods:  # refused before anybody asks who it is
-        return visitor == VISITORS[turn % len(VISITORS)]
+        return [VISITORS[turn % len(VISITORS)]]
     entering = [one for one in VISITORS if may_enter(rule, one, world)]
-    if method == "get" and not pattern.pattern.regex.groups and visitor in entering:
+    shut_out = [one for one in VISITORS if one not in entering]  # `page` refuses them all before the view runs
+    if method == "get" and not pattern.pattern.regex.groups:
         # an address without arguments: all who enter read it in tests/trust/test_every_private_word.py
-        return visitor == ("office" if "office" in entering else entering[0])
-    return True
+        entering = ["office"] if "office" in entering else entering[:1]
+    elif 0 < where.count(NOBODYS) == pattern.pattern.regex.groups:  # no row is there that only some may see
+        entering = one_of(entering, turn)
+    return [*entering, *one_of(shut_out, turn + (method == "post"))]
 
 
-@pytest.mark.usefixtures("_plain_404")
+def one_of(visitors: list[str], turn: int) -> list[str]:
+    return [visitors[turn % len(visitors)]] if visitors else []
+
+
+@pytest.mark.usefixtures("_less_repeated", "_unset_paper")
 @pytest.mark.parametrize("visitor", VISITORS)
 def test_the_whole_map_for_every_visitor(
     visitor: str, world: World, visitors: dict[str, Client], numbers: dict[str, str]
@@ -189,12 +203,12 @@ def test_the_whole_map_for_every_visitor(
         for where in dict.fromkeys(address(route, pattern, world, number) for number in about):
             methods = ["get"] if where.startswith(("/in/out/", "/tour", "/demo")) else ["get", "post"]
             for method in methods:
-                if asks(visitor, method, pattern, world, turn=turn):
+                if visitor in asking(method, pattern, where, world, turn=turn):
                     answer = getattr(visitors[visitor], method)(where)
                     told = f"{method} {where} as {visitor}: {answer.status_code}"
                     look_at(answer, rule=rule, visitor=visitor, enters=enters, told=told)
                     seen += 1
-    assert seen > 500
+    assert seen > 200
 
 
 def test_post_without_a_token_is_refused(world: World, numbers: dict[str, str]) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from types import SimpleNamespace
 
 import pytest
 from django.conf import settings
@@ -11,7 +10,6 @@ from django.core.cache import cache
 from django.db import connections, transaction
 from pytest_django.plugin import DjangoDbBlocker
 
-from mulin.engines import typeset
 from tests.snapshot import Snapshot, taken
 from tests.trust.walking import Ground
 
@@ -48,13 +46,3 @@ def ground(
             yield stands
             transaction.set_rollback(True)
         django_db_setup.restore()
-
-
-@pytest.fixture
-def _unset_paper(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A PDF is the text that would stand on it: that can be searched, and costs no typesetting."""
-
-    def sheet(_name: str, data: object, **_more: object) -> SimpleNamespace:
-        return SimpleNamespace(pdf=f"%PDF- {data!r} %%EOF".encode(), pages=1, missing=())
-
-    monkeypatch.setattr(typeset, "sheet", sheet)

@@ -17,8 +17,12 @@ STROLLING = {"slip", "card", "office"}  # a stranger, a resident, and who has mo
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.key)
-def test_no_door_is_shown_that_stays_shut(demo: build.Built, settings: Any, role: Role) -> None:
+def test_no_door_is_shown_that_stays_shut(
+    demo: build.Built, settings: Any, request: pytest.FixtureRequest, role: Role
+) -> None:
     settings.MULIN_MODE = "demo"
+    if role.key != "office":  # she is led to most paper; the others ask for it, but it is not typeset again
+        request.getfixturevalue("_unset_paper")
     walk(role, strolls=role.key in STROLLING)
 
 
