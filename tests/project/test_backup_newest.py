@@ -98,6 +98,7 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
         done = home.run("restore", str(tmp_path / "copy"), "--keys", str(tmp_path / "safe"))
         assert done.returncode == 0, done.stderr
         assert town.first in done.stdout
+        assert "erased again" not in done.stdout
         assert "最后一句" in home.ask("from mulin.core.records.models import Sealed; print(*Sealed.objects.values())")
 
 

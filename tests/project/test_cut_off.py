@@ -17,7 +17,7 @@ from mulin.project.backup import making
 from mulin.project.backup.backup_folder import Rule, Shelf
 from tests import migrated
 from tests.cluster import empty_database
-from tests.project.homes import SAID, Home, new_home, settle
+from tests.project.homes import SAID, SECOND, Home, new_home, settle
 
 PRODUCTION = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOSTS": "127.0.0.1"}
 KILLED = """
@@ -41,11 +41,11 @@ from mulin.project.cli import main
 sys.exit(main(words))
 """
 LOOK = """
-from mulin.core.records.models import Attachment, Sealed
+from mulin.core.records.models import Attachment, Entry, Sealed
 from mulin.core.people.models import Person
 from mulin.core.records import checks
 import json
-print(json.dumps([sorted(Sealed.objects.values_list("text", flat=True)), Person.objects.count(),
+print(json.dumps([sorted(Sealed.objects.values_list("text", flat=True)), Person.objects.count(), Entry.objects.count(),
     [row.path for row in Attachment.objects.all()], [str(one) for one in checks.findings()]], ensure_ascii=False))
 """
 NO_ROOM = """
@@ -95,9 +95,9 @@ def restored_at_last(places: list[tuple[str, str, str]], tmp_path: Path) -> None
         done = home.run(*words)
         assert done.returncode == 0, done.stdout + done.stderr
         assert "finished" in done.stdout, "what was checked already is only put in its place"
-        texts, people, files, findings = json.loads(home.ask(LOOK))
-        assert SAID in texts
-        assert people == made.manifest.counts["people_person"]
+        texts, people, entries, files, findings = json.loads(home.ask(LOOK))
+        assert {SAID, SECOND} <= set(texts), "the keys of its own night give everything back"
+        assert (people, entries) == (made.manifest.counts["people_person"], made.manifest.counts["records_entry"])
         assert files == [town.photo.path]
         assert (home.folder / "files" / town.photo.path).stat().st_size == town.photo.size
         assert findings == []

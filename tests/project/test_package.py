@@ -11,15 +11,15 @@ import sysconfig
 import tomllib
 import urllib.request
 import zipfile
-from collections.abc import Iterator
 from importlib import metadata
 from pathlib import Path
 
 import pytest
 
 from mulin import __version__
-from tests.outside import ROOT
-from tests.served import PATIENCE, Server, free_port
+from tests.outside import ROOT, environment
+from tests.project.homes import settle
+from tests.served import PATIENCE, PRODUCTION, Server, free_port
 
 pytestmark = pytest.mark.once
 PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check", "--quiet"]
@@ -112,29 +112,35 @@ def test_the_installed_command_says_its_version(mulin: Path, tmp_path: Path) -> 
     assert run(mulin, "--version", cwd=tmp_path) == f"mulin {__version__}\n"
 
 
-@pytest.fixture
-def demo(mulin: Path, tmp_path: Path) -> Iterator[int]:
-    """The port of a small demo that the installed package builds and serves, in a folder of its own."""
-    run(mulin.with_name("python"), "-c", ONE_COMMUNITY, "demo", "--no-serve", "--residents", "100", cwd=tmp_path)
-    port, log = free_port(), tmp_path / "log"
-    with log.open("wb") as out:
-        command = [str(mulin), "demo", "--port", str(port)]
-        process = subprocess.Popen(command, cwd=tmp_path, env=ENVIRONMENT, stdout=out, stderr=out)
+def answers_with_pages_paper_and_styles(command: list[str], env: dict[str, str], port: int, folder: Path) -> None:
+    def get(path: str) -> bytes:
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=PATIENCE) as answer:
+            return answer.read()
+
+    with (folder / "log").open("wb") as out:
+        process = subprocess.Popen(command, cwd=folder, env=env, stdout=out, stderr=out)
     try:
-        Server(process, port, log).answers()
-        yield port
+        Server(process, port, folder / "log").answers()
+        page = get("/matters/").decode()
+        [style, *_] = re.findall(r'href="(/static/[^"]+\.css)"', page)
+        assert b"{" in get(style)
+        [number, *_] = re.findall(r'href="/t/([^/"]+)/"', page)
+        assert get(f"/t/{number}/large.pdf").startswith(b"%PDF-")
     finally:
         process.terminate()
         process.wait(60)
 
 
-def test_the_installed_demo_answers_with_pages_paper_and_styles(demo: int) -> None:
-    def get(path: str) -> bytes:
-        with urllib.request.urlopen(f"http://127.0.0.1:{demo}{path}", timeout=PATIENCE) as answer:
-            return answer.read()
+@pytest.mark.django_db(transaction=True)
+def test_the_installed_server_answers_with_pages_paper_and_styles(mulin: Path, tmp_path: Path) -> None:
+    settle()
+    port, env = free_port(), environment(tmp_path) | ENVIRONMENT | PRODUCTION
+    command = [str(mulin), "serve", "--bind", f"127.0.0.1:{port}", "--workers", "1"]
+    answers_with_pages_paper_and_styles(command, env, port, tmp_path)
 
-    page = get("/matters/").decode()
-    [style, *_] = re.findall(r'href="(/static/[^"]+\.css)"', page)
-    assert b"{" in get(style)
-    [number, *_] = re.findall(r'href="/t/([^/"]+)/"', page)
-    assert get(f"/t/{number}/large.pdf").startswith(b"%PDF-")
+
+@pytest.mark.soak
+def test_the_installed_package_builds_and_serves_a_small_demo(mulin: Path, tmp_path: Path) -> None:
+    run(mulin.with_name("python"), "-c", ONE_COMMUNITY, "demo", "--no-serve", "--residents", "100", cwd=tmp_path)
+    port = free_port()
+    answers_with_pages_paper_and_styles([str(mulin), "demo", "--port", str(port)], ENVIRONMENT, port, tmp_path)

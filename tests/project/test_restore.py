@@ -86,12 +86,15 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     forget(person=Person.objects.get(name="李志强"), by=town.world.worker, now=timezone.now())
     new = making.make(shelf, RULE, now=timezone.now(), recipient=key)
 
+    packed = tmp_path / "set.tar"
+    subprocess.run(["tar", "cf", str(packed), "-C", str(shelf.sets), old.folder.name], check=True)
     with new_home(tmp_path / "new") as home:
         assert bring(home, str(old.folder)).returncode == 2, "no identity"
         assert not (home.folder / "mulin.sqlite3").exists()
-        done = bring(home, str(old.folder), "--identity", str(identity), "--keys", str(new.keys))
+        done = bring(home, str(packed), "--identity", str(identity), "--keys", str(new.keys))
         assert done.returncode == 0, done.stdout + done.stderr
         assert "erased again" in done.stdout
+        assert home.folder.stat().st_mode & 0o077 == 0
         found = json.loads(home.ask(LOOK))
         assert SAID in found["texts"]
         assert SECOND not in found["texts"]
@@ -108,25 +111,6 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
         assert again.returncode == 2
         assert "不会覆盖" in again.stderr
         assert _files(home) == before
-
-
-@pytest.mark.sqlite_first
-def test_the_keys_of_its_own_night_give_everything_back(town: Town, shelf: Shelf, tmp_path: Path) -> None:
-    made = making.make(shelf, RULE, now=timezone.now())
-    packed = tmp_path / "set.tar"
-    subprocess.run(["tar", "cf", str(packed), "-C", str(shelf.sets), made.folder.name], check=True)
-    with new_home(tmp_path / "copy") as home:
-        done = bring(home, str(packed), "--keys", str(made.keys))
-        assert done.returncode == 0, done.stdout + done.stderr
-        assert "erased again" not in done.stdout
-        found = json.loads(home.ask(LOOK))
-        assert {SAID, SECOND} <= set(found["texts"])
-        assert found["people"] == ["李志强", "王桂芳"]
-        assert found["said"] == []
-        assert found["entries"] == made.manifest.counts["records_entry"]
-        kept = home.folder / "files" / town.photo.path
-        assert kept.stat().st_size == town.photo.size
-        assert home.folder.stat().st_mode & 0o077 == 0
 
 
 def test_what_differs_from_the_manifest_is_not_put_in_place(town: Town, shelf: Shelf, tmp_path: Path) -> None:

@@ -1,9 +1,10 @@
-"""A small demo built on days that are unlike others: it verifies, and the same doors open."""
+"""A small demo built by `mulin demo` on days that are unlike others: it verifies, and the same doors open."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date, timedelta
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -11,6 +12,7 @@ import pytest
 from pytest_django.plugin import DjangoDbBlocker
 
 from mulin.core.records.days import midnight
+from mulin.project.cli import main
 from mulin.project.demo import build
 from mulin.project.start import KEEPER, ROLES, Role
 from tests.project.demo.conftest import Home, lives_in
@@ -24,6 +26,7 @@ DAYS = {  # each with half of the roles
 
 
 @pytest.mark.once
+@pytest.mark.usefixtures("_unset_paper")  # test_doors.py typesets
 @pytest.mark.parametrize(("today", "roles"), DAYS.values(), ids=DAYS)
 def test_every_door_opens_on(
     *,
@@ -32,11 +35,17 @@ def test_every_door_opens_on(
     tmp_path: Path,
     settings: Any,
     time_machine: Any,
+    monkeypatch: pytest.MonkeyPatch,
     django_db_blocker: DjangoDbBlocker,
 ) -> None:
     time_machine.move_to((midnight(today) + timedelta(hours=10)).timestamp())
     settings.MULIN_MODE = "demo"
+    monkeypatch.setenv("MULIN_MODE", "demo")
+    monkeypatch.setattr(build, "Options", partial(build.Options, communities=("GH", "HB")))
     with django_db_blocker.unblock(), lives_in(Home(tmp_path / "mulin.sqlite3", tmp_path / "files")):
-        build.build(build.Options(today, residents=220, communities=("GH", "HB")))
+        assert main(["demo", "--no-serve", "--residents", "220"]) == 0
+        built = build.standing()
+        assert built is not None
+        assert built.today == today
         for role in roles:
             walk(role, strolls=role.key in {"card", "worker"})

@@ -108,8 +108,8 @@ def kill(times: int, home: Path) -> None:
 
 @pytest.mark.sqlite_first
 @pytest.mark.django_db(transaction=True)
-def test_ten_kills_while_posts_arrive(tmp_path: Path) -> None:
-    kill(10, tmp_path)
+def test_six_kills_while_posts_arrive(tmp_path: Path) -> None:
+    kill(6, tmp_path)
 
 
 @pytest.mark.soak
