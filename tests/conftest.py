@@ -23,10 +23,21 @@ RULES = (
     "tests/apps/",
     "tests/laws/",
     "tests/core/meetings/",
+    "tests/core/notifications/test_gateways",
+    "tests/core/notifications/test_ports_at_night",
+    "tests/core/records/test_attachments",
+    "tests/project/demo/test_people",
+    "tests/project/imports/test_blank_lists",
+    "tests/project/imports/test_heard_before",
+    "tests/project/imports/test_hotline_exports",
+    "tests/project/imports/test_import_pages",
     "tests/project/imports/test_list",
     "tests/project/imports/test_long",
     "tests/project/imports/test_thousands",
+    "tests/project/imports/test_who_is_meant",
     "tests/project/test_import_messages",
+    "tests/project/test_operator_guide",
+    "tests/project/upkeep/test_upkeep_page",
 )
 PAGES = ("_pages.py", "_desk.py")  # on PostgreSQL the walks of tests/trust open these pages and send their forms
 
@@ -143,7 +154,7 @@ def pytest_collection_finish() -> None:
 
 
 def _only_rules(item: pytest.Item, safeguards: str) -> bool:
-    """Whether it tests an app's rules or core's pages, and no lock, random life or safeguard."""
+    """Whether it tests rules, a parser or core's pages, and no lock, random life or safeguard."""
     name, database = item.nodeid.partition("[")[0], item.get_closest_marker("django_db")
     locks = (database and database.kwargs.get("transaction")) or "transactional_db" in getattr(item, "fixturenames", ())
     both = locks or item.get_closest_marker("postgresql") or "random_life" in name or f"`{name}`" in safeguards
