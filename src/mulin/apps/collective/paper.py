@@ -6,6 +6,7 @@ import json
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import date
 from decimal import Decimal
+from typing import Any
 
 from django.utils.translation import gettext as _
 
@@ -21,7 +22,7 @@ from mulin.engines.typeset import Column, Heading, Paragraph, Table
 ACROSS = 3  # members in a row of the list
 
 
-def _sheet(row: Statement | Payout, title: str, blocks: list[typeset.Block], day: date, **more: str) -> typeset.Record:
+def _sheet(row: Statement | Payout, title: str, blocks: list[typeset.Block], day: date, **more: Any) -> typeset.Record:
     return typeset.Record(
         community=row.books.group.title,
         title=title,
