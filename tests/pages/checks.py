@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from urllib.parse import urlsplit
 
 from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import ConsoleMessage, Error, Page, Response
+from playwright.sync_api import ConsoleMessage, Error, Page
 
 SOAK = bool(os.environ.get("MULIN_SOAK"))
 # Every window gets this once (conftest.py), so that 570 KB are not sent and compiled again for each page.
@@ -20,7 +21,8 @@ SMALLEST = 16
 LEAST_LINE = 1.5
 
 # One visit to the browser for everything that can be measured there.
-MEASURE = """({target, smallest, line}) => {
+MEASURE = """({frame, target, smallest, line}) => {
+  if (!frame) document.querySelector(".quick details ul")?.remove();
   const seen = (e) => {
     const r = e.getBoundingClientRect(), s = getComputedStyle(e);
     return r.width > 1 && r.height > 1 && r.right > 0 && s.visibility !== "hidden" && s.clipPath === "none";
@@ -76,7 +78,7 @@ MEASURE = """({target, smallest, line}) => {
 
 # Two of axe's rules cost more than all the others together. Unless `thorough`, each runs only on a page where a
 # quick look leaves a doubt: text that may be faint, targets under 24 px or on top of each other.
-LOOK = r"""async ({tags, thorough}) => {
+LOOK = r"""async ({tags, thorough, frame}) => {
   const shown = [...document.body.querySelectorAll("*")].filter((e) => {
     if (!e.checkVisibility()) return false;
     const r = e.getBoundingClientRect();
@@ -111,6 +113,12 @@ LOOK = r"""async ({tags, thorough}) => {
     "color-contrast": {enabled: thorough || shown.some(faint)},
     "target-size": {enabled: thorough || targets.some(crowded)},
   };
+  if (!frame && document.querySelector("body > .masthead")) {  // sheets and offline pages have frames of their own
+    for (const rule of ["region", "bypass", "skip-link", "html-has-lang", "html-lang-valid", "meta-viewport",
+      "meta-viewport-large", "landmark-one-main", "landmark-main-is-top-level", "landmark-banner-is-top-level",
+      "landmark-contentinfo-is-top-level", "landmark-no-duplicate-banner", "landmark-no-duplicate-contentinfo",
+    ]) rules[rule] = {enabled: false};
+  }
   if (!window.axe) loadAxe();
   const found = await axe.run({runOnly: tags, rules, resultTypes: ["violations"], selectors: false});
   return JSON.stringify(found.violations);
@@ -126,17 +134,32 @@ BARE = """(html) => {
   return {sent: headings(sent), seen: headings(document), stuck: stuck.map((form) => form.outerHTML.slice(0, 200))};
 }"""
 
+ENGLISH = """async () => {
+  document.cookie = "language=en; path=/";
+  const html = await (await fetch(location.href, {cache: "no-store"})).text();
+  document.cookie = "language=; path=/; max-age=0";
+  const sent = new DOMParser().parseFromString(html, "text/html");
+  document.body.replaceWith(sent.body);
+  document.title = sent.title;
+  document.documentElement.dataset.size = sent.documentElement.dataset.size;
+  return (document.documentElement.lang = sent.documentElement.lang);
+}"""
 
-def accessible(page: Page, *, thorough: bool = SOAK) -> list[str]:
+
+def accessible(page: Page, *, thorough: bool = SOAK, frame: bool = True) -> list[str]:
     """Violations that axe finds, in a line each with the first element concerned."""
-    found = json.loads(page.evaluate(LOOK, {"tags": RULES, "thorough": thorough}))
+    found = json.loads(page.evaluate(LOOK, {"tags": RULES, "thorough": thorough, "frame": frame}))
     return [f"{v['id']}: {v['help']}: {[n['html'][:160] for n in v['nodes'][:2]]}" for v in found]
 
 
-def faults(page: Page, size: str, *, desk: bool = False, axe: bool = True) -> list[str]:
-    """Everything wrong with the page now open at that text size; an empty list when it keeps all rules."""
+def faults(page: Page, size: str, *, desk: bool = False, axe: bool = True, frame: bool = True) -> list[str]:
+    """Everything wrong with the page now open at that text size; an empty list when it keeps all rules.
+
+    `frame=False` is for a page whose frame was checked on another: the folded staff menu is removed, which has more
+    elements than most pages, and axe leaves out its rules about the frame.
+    """
     limits = {"target": TARGET["m"] if desk else TARGET[size], "smallest": SMALLEST, "line": LEAST_LINE}
-    seen = page.evaluate(MEASURE, limits)
+    seen = page.evaluate(MEASURE, {**limits, "frame": frame})
     body = (DESK_BODY if desk else BODY)[size]
     wrong = [f"{what}: {thing}" for what in ("small", "tiny", "tight", "wide", "outside") for thing in seen[what]]
     wrong += [f"{seen[what]} × {what}" for what in ("styled", "inline", "adopted") if seen[what]]
@@ -146,7 +169,7 @@ def faults(page: Page, size: str, *, desk: bool = False, axe: bool = True) -> li
         wrong.append("no telephone number")
     if not seen["title"].strip():
         wrong.append("no title")
-    return wrong + (accessible(page) if axe or seen["keyless"] else [])
+    return wrong + (accessible(page, frame=frame) if axe or seen["keyless"] else [])
 
 
 def resized(page: Page, size: str) -> None:
@@ -154,15 +177,25 @@ def resized(page: Page, size: str) -> None:
     page.evaluate("(size) => { document.documentElement.dataset.size = size; }", size)
 
 
-def needs_script(page: Page, sent: Response) -> list[str]:
+def has_own_script(html: str) -> bool:
+    """Whether an app's script runs on the page; it may show parts that are hidden as sent."""
+    return bool(re.search(r'<script[^>]* src="/static/(?!js/|vendor/)', html))
+
+
+def into_english(page: Page) -> None:
+    """Replace the open page's body by the English one, at half the cost of a load. No script runs on it."""
+    assert page.evaluate(ENGLISH) == "en", page.url
+
+
+def needs_script(page: Page, sent: str) -> list[str]:
     """What somebody misses on the open page whose browser runs no script."""
-    found = page.evaluate(BARE, sent.text())
+    found = page.evaluate(BARE, sent)
     missing = [f"heading: {text}" for text in found["seen"] if text not in found["sent"]]
     return missing + [f"form without a button: {form}" for form in found["stuck"]]
 
 
-def check_page(page: Page, url: str, size: str, *, desk: bool = False, axe: bool = True, status: int = 200) -> Response:
-    """Open the address and insist on every rule."""
+def check_page(page: Page, url: str, size: str, *, status: int = 200, **how: bool) -> str:
+    """Open the address, insist on every rule and give the HTML as it was sent. `how` is passed to `faults`."""
     complaints: list[str] = []
 
     def console(message: ConsoleMessage) -> None:
@@ -176,12 +209,13 @@ def check_page(page: Page, url: str, size: str, *, desk: bool = False, axe: bool
     page.on("pageerror", error)
     try:
         response = page.goto(url)
-        wrong = faults(page, size, desk=desk, axe=axe) + complaints
+        wrong = faults(page, size, **how) + complaints
     finally:  # the window is used for the next page
         page.remove_listener("console", console)
         page.remove_listener("pageerror", error)
     assert response is not None
     assert response.status == status, f"{url} answers {response.status}"
     assert urlsplit(page.url).netloc == urlsplit(url).netloc, f"{url} leads to {page.url}"
+    assert "?next=" not in page.url, f"{url} asks for a sign-in"
     assert not wrong, f"{url} at {size}:\n" + "\n".join(wrong)
-    return response
+    return response.text()

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from urllib.parse import urljoin
 
 import pytest
 from playwright.sync_api import Page
 from pytest_django.live_server_helper import LiveServer
 
 from tests.pages import samples
-from tests.pages.checks import SOAK, accessible, check_page, faults, needs_script, resized
+from tests.pages.checks import SOAK, accessible, check_page, faults, has_own_script, into_english, needs_script, resized
 from tests.pages.conftest import WINDOWS
 from tests.pages.samples import Sample
 
@@ -25,30 +26,64 @@ def test_every_address_is_sampled_or_said_to_be_no_page() -> None:
     assert not {sample.name for sample in samples.PAGES} - named, "samples of pages that are not there"
 
 
-@pytest.mark.browser
-@pytest.mark.parametrize("sample", samples.PAGES, ids=str)
-def test_page_is_kind_to_old_eyes_and_hands(sample: Sample, server: LiveServer, windows: Window) -> None:
-    """Every state in the largest print at 320 px, and in the standard print at 390 px with axe.
+def visits() -> list[object]:
+    """The samples that one visitor opens in one app, after one sign-in. A prepared sample stands alone."""
+    found: dict[tuple[str, object], list[Sample]] = {}
+    for sample in samples.PAGES:
+        app = sample.name.rpartition(":")[0] or "portal"
+        found.setdefault((app, sample if sample.prepare else sample.sign_in), []).append(sample)
+    return [pytest.param(pages, id=f"{app}-{getattr(who, '__name__', who)}") for (app, who), pages in found.items()]
 
-    The first state of a page also in the large print and in English; with MULIN_SOAK every state.
+
+def look_at(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
+    """Every state in the largest print at 320 px, and in the standard print with axe.
+
+    The first state of a page also in English and, for residents, in the large print. Staff pages stay at 320 px.
+    With MULIN_SOAK every state gets all of it.
     """
-    url, cookies = server.url + sample.url(), sample.cookies()
     first = SOAK or sample is next(one for one in samples.PAGES if one.name == sample.name)
-    window = windows(server, "xl", cookies=cookies)
-    sent = check_page(window, url, "xl", desk=sample.desk, axe=False, status=sample.status)
-    assert not needs_script(window, sent)
-    window.set_viewport_size(WINDOWS["m"])
-    for size in ("l", "m") if first else ("m",):
+    phone = SOAK or not sample.desk
+    how = {"desk": sample.desk, "frame": frame}
+    sent = check_page(window, url, "xl", status=sample.status, axe=False, **how)
+    assert not needs_script(window, sent), url
+    if phone:
+        window.set_viewport_size(WINDOWS["m"])
+    for size in ("l", "m") if first and phone else ("m",):
         resized(window, size)
-        assert not faults(window, size, desk=sample.desk, axe=size == "m"), size
-    if first:
-        english = windows(server, "xl", cookies={**cookies, "language": "en"})
-        check_page(english, url, "xl", desk=sample.desk, axe=False, status=sample.status)
+        assert not faults(window, size, axe=size == "m", **how), f"{url} at {size}"
+    if phone:
+        window.set_viewport_size(WINDOWS["xl"])
+    if first and (SOAK or has_own_script(sent)):
+        window.context.add_cookies([{"name": "language", "value": "en", "url": urljoin(url, "/")}])
+        check_page(window, url, "xl", status=sample.status, axe=False, **how)
+        window.context.clear_cookies(name="language")
+    elif first:
+        into_english(window)
+        assert not faults(window, "xl", axe=False, **how), f"{url} in English"
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("language", ["zh-hans", "en"])
-@pytest.mark.parametrize("path", ["/gallery/", "/gallery/?density=desk"])
+@pytest.mark.parametrize("pages", visits())
+def test_pages_are_kind_to_old_eyes_and_hands(pages: list[Sample], server: LiveServer, windows: Window) -> None:
+    """The frame, which differs only by visitor, is checked in full on her first page."""
+    first, *others = pages
+    url = server.url + first.url()  # it may make rows that the sign-in needs
+    window = windows(server, "xl", cookies=first.cookies())
+    look_at(first, url, window, frame=True)
+    for sample in others:
+        look_at(sample, server.url + sample.url(), window, frame=SOAK)
+
+
+@pytest.mark.browser
+@pytest.mark.parametrize(
+    ("path", "language"),
+    [
+        ("/gallery/", "en"),
+        ("/gallery/?density=desk", "zh-hans"),
+        pytest.param("/gallery/", "zh-hans", marks=pytest.mark.soak),
+        pytest.param("/gallery/?density=desk", "en", marks=pytest.mark.soak),
+    ],
+)
 def test_gallery_on_a_desktop_and_in_both_languages(
     path: str, language: str, server: LiveServer, windows: Window
 ) -> None:
