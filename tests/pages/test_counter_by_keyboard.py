@@ -18,8 +18,15 @@ from tests.world import NOON
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.parametrize("width", [390, 1280])
-@pytest.mark.parametrize("script", [True, False])
+@pytest.mark.parametrize(
+    ("script", "width"),
+    [
+        (True, 390),
+        (False, 1280),
+        pytest.param(True, 1280, marks=pytest.mark.soak),
+        pytest.param(False, 390, marks=pytest.mark.soak),
+    ],
+)
 def test_a_namesake_is_chosen_on_purpose(
     server: LiveServer, windows: Callable[..., Page], *, script: bool, width: int
 ) -> None:

@@ -65,11 +65,11 @@ def killed(times: int, playwright: Playwright, launch: dict[str, Any], home: Pat
     assert list(heard) == [f"第{n}件" for n in range(MANY)]
 
 
+@pytest.mark.soak  # test_diary_without_a_connection.py loses requests and answers without starting servers
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
-@pytest.mark.parametrize("times", [1, pytest.param(10, marks=pytest.mark.soak)])
 def test_a_server_killed_in_mid_send_gets_each_entry_once(
-    times: int, playwright: Playwright, browser_type_launch_args: dict[str, Any], settings: Any, tmp_path: Path
+    playwright: Playwright, browser_type_launch_args: dict[str, Any], settings: Any, tmp_path: Path
 ) -> None:
     settings.SECRET_KEY = SECRET
-    killed(times, playwright, browser_type_launch_args, tmp_path)
+    killed(10, playwright, browser_type_launch_args, tmp_path)

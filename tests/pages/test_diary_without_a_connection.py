@@ -35,7 +35,7 @@ def phone(
 
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
-@pytest.mark.parametrize("many", [12, pytest.param(40, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("many", [4, pytest.param(40, marks=pytest.mark.soak)])
 def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, many: int) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
@@ -85,15 +85,15 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, ma
 def test_a_server_that_dies_in_mid_send_gets_each_entry_once(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
-    broken = {"left": 3}
+    fates = ["request lost", "answer lost", "answer lost"]
 
     def die(route: Any) -> None:
-        if broken["left"]:
-            broken["left"] -= 1
-            route.fetch()  # it arrived, and the answer is lost
-            route.abort()
-        else:
+        if not fates:
             route.continue_()
+            return
+        if fates.pop(0) == "answer lost":
+            route.fetch()
+        route.abort()
 
     page.route("**/desk/diary/send/", die)
     for minute in range(3):

@@ -38,7 +38,7 @@ def press(page: Page, summary: str, button: str | None = None) -> None:
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("script", [True, False])
+@pytest.mark.parametrize("script", [True, pytest.param(False, marks=pytest.mark.soak)])
 def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, windows: Window, *, script: bool) -> None:
     community = Place.objects.get(code="GH")
     due = (local_day(timezone.now()) + timedelta(days=2)).isoformat()
