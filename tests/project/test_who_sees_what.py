@@ -177,7 +177,7 @@ def asking(method: str, pattern: URLPattern, where: str, world: World, *, turn: 
     entering = [one for one in VISITORS if may_enter(rule, one, world)]
     shut_out = [one for one in VISITORS if one not in entering]  # `page` refuses them all before the view runs
     if method == "get" and not pattern.pattern.regex.groups:
-        # an address without arguments: all who enter read it in tests/trust/test_every_private_word.py
+        # an address without arguments: other visitors read it in tests/trust/test_every_private_word.py
         entering = ["office"] if "office" in entering else entering[:1]
     elif 0 < where.count(NOBODYS) == pattern.pattern.regex.groups:  # no row is there that only some may see
         entering = one_of(entering, turn)

@@ -123,6 +123,7 @@ HOSTILE: dict[str, tuple[Callable[[], bytes], str, str]] = {
 }  # fmt: skip
 
 
+@pytest.mark.once  # refused before anything is stored
 @pytest.mark.parametrize("kind", HOSTILE)
 def test_a_hostile_file_is_refused_in_words_and_the_words_typed_stay(unit: Client, number: str, kind: str) -> None:
     make, name, said = HOSTILE[kind]

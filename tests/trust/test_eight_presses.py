@@ -120,10 +120,10 @@ def once_only(form: Form) -> bool:
 
 @pytest.mark.postgresql  # SQLite lets one write at a time, so it would show less
 @pytest.mark.usefixtures("_unset_paper")
-@pytest.mark.parametrize("presses", [(PRESSES, 2, 2, 2), pytest.param((PRESSES,), marks=pytest.mark.soak)], ids=str)
+@pytest.mark.parametrize("presses", [(PRESSES, *[2] * 7), pytest.param((PRESSES,), marks=pytest.mark.soak)], ids=str)
 def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int, ...]) -> None:
-    """Equal requests in parallel, for each form that has one: no new row twice, no fault, the register whole."""
-    forms = [form for form in ground.posts() if once_only(form)]
+    """Equal requests in parallel, for each accepted form that has one: no new row twice, the register whole."""
+    forms = [form for form in ground.accepted if once_only(form)]
     assert len(forms) > 25
     done, writes = 0, last_writes()
     before = rows(dict(writes))
@@ -137,7 +137,7 @@ def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int
             assert not doubled(before, after), form
             before |= after
             done += any(code in {200, 302} for code in answers)
-    assert done > 80, "the others are refused as they are filled in, and prove nothing"
+    assert done > 80, "the others are refused after what earlier forms did, and prove nothing"
     assert list(checks.findings()) == []
 
 

@@ -15,9 +15,9 @@ from django.utils import timezone
 from mulin.core.access.actions import seal_looks_until
 from mulin.core.records import checks, retention
 from mulin.core.records.retention import Kept
-from tests.trust.walking import Ground
+from tests.trust.walking import SOAK, WALK, Ground
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, WALK]
 YEARS = timedelta(days=40_000)
 Row = tuple[type[Any], Any]
 
@@ -49,13 +49,13 @@ def _values(model: type[Model]) -> Any:
 
 
 def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
-    now, seen = timezone.now(), set()
+    now, seen = timezone.now(), []
     seal_looks_until(now=now + timedelta(hours=2))
     for kept in retention.every():
         day = first_day(kept, now)
         if day is None:
             continue
-        seen.add(kept.name)
+        seen.append((kept, day))
         with ground.undone():
             going = due(kept, day)
             assert not due(kept, day, days=kept.days + 2), f"{kept.name}: a longer rule keeps it"
@@ -68,5 +68,10 @@ def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
             after = rows(going)
             others = before.keys() - going
             assert {row: before[row] for row in others} == {row: after.get(row) for row in others}, kept.name
-            assert list(checks.findings()) == [], kept.name
-    assert len(seen) > len(retention.every()) / 2, f"the samples hold too little: {seen}"
+            assert not SOAK or list(checks.findings()) == [], kept.name
+    assert len(seen) > len(retention.every()) / 2, "the samples hold too little"
+    with ground.undone():  # one verification for all classes
+        for kept, day in seen:
+            while retention.step(kept, now=day):
+                pass
+        assert list(checks.findings()) == []

@@ -11,7 +11,7 @@ from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 import pytest
-from django.db import connection, transaction
+from django.db import transaction
 from django.http import HttpResponse
 from django.urls import resolve
 from hypothesis import HealthCheck, given
@@ -23,9 +23,9 @@ from mulin.core.people.models import Person
 from mulin.portal.errors import SECRET_NAMES
 from tests.pages.samples_voice import NUMBERS
 from tests.project.test_who_sees_what import ALL, address, admission
-from tests.trust.walking import TYPED, Cookies, Form, Ground, browser, checksums, filled, send, shape
+from tests.trust.walking import SOAK, TYPED, WALK, Cookies, Form, Ground, browser, checksums, filled, send, shape
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, WALK]
 
 
 @pytest.fixture(autouse=True)
@@ -86,12 +86,10 @@ def test_every_address_that_takes_a_post_has_a_form_on_some_page_or_is_tried_wit
     assert len(taking - offered) < len(taking) / 3
 
 
-@pytest.mark.once
 @pytest.mark.usefixtures("_unset_paper")
 def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground) -> None:
     """As the visitor who sees the form: without the token of her browser 403 and nothing written, with it no 403."""
-    before, accepted = checksums(), []
-    token = browser({}).get("/say/").cookies["csrf"].value
+    before = checksums()
     for form in {route_of(form.action): form for form in ground.posts()}.values():
         client = browser(form.cookies, enforce_csrf_checks=True)
         sent = {name: value for name, value in filled(form).items() if name != "csrfmiddlewaretoken"}
@@ -99,14 +97,7 @@ def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground
         assert answer.status_code == 403, form
         assert "您写的字没有丢" in answer.content.decode(), form
     assert checksums() == before
-    for form in ground.posts():
-        with ground.undone():
-            client = browser(form.cookies, enforce_csrf_checks=True)
-            client.cookies["csrf"] = token
-            answer = client.post(form.action, {**filled(form), "csrfmiddlewaretoken": token})
-            assert answer.status_code != 403, form
-            accepted += [form] if answer.status_code in {200, 302} else []
-    assert len(accepted) > len(ground.posts()) * 0.6, "the walks below would stop at the first check"
+    assert len(ground.accepted) > len(ground.posts()) * 0.6, "the walks below would stop at the first check"
 
 
 def rotated(names: list[str], shift: int) -> dict[str, str]:
@@ -135,15 +126,16 @@ def hostile(ground: Ground, turns: list[tuple[int, int]]) -> None:
 
 
 def test_no_hostile_text_is_our_fault(ground: Ground) -> None:
-    """PostgreSQL gets every form, every other one with hostile choices too.
+    """Every form once: its texts hostile and its choices good, or all hostile where nothing is typed.
 
-    Those may stop a form before its texts are read, so SQLite gets the same forms with good choices, and every search.
+    Hostile choices may stop a form before its texts are read, so every fourth form gets them in a second request.
     """
-    forms = list(enumerate(ground.forms))
-    if connection.vendor == "postgresql":
-        hostile(ground, [(number, number % 2) for number, _form in forms])
-    else:
-        hostile(ground, [(number, 2) for number, form in forms if number % 2 or form.method == "get"])
+    turns = []
+    for number, form in enumerate(ground.forms):
+        typed = any(one.kind in TYPED for one in form.fields.values())
+        turns += [(number, 0)] if typed else []
+        turns += [(number, 1)] if not typed or number % 4 == 1 else []
+    hostile(ground, turns)
 
 
 @pytest.mark.soak
@@ -151,18 +143,19 @@ def test_no_hostile_text_in_any_field(ground: Ground) -> None:
     hostile(ground, list(product(range(len(ground.forms)), range(2 * len(HOSTILE)))))
 
 
-@pytest.mark.postgresql  # it refuses all that SQLite does, and more
 def test_addresses_that_no_page_offers(ground: Ground) -> None:
-    """POST to each of them as a third of everybody, with every field name there is and a hostile text in each."""
+    """POST to each of them as two who are let in, by turns, with every field name there is and hostile texts."""
     names = sorted({name for form in ground.posts() for name in filled_in(form)})
     offered = {route_of(form.action) for form in ground.posts()}
     someone = SimpleNamespace(wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property"))
-    found, visitors = [], ground.visitors()
+    found, visitors = [], [(one, browser(one).get("/").wsgi_request.viewer) for one in ground.visitors()]
     for number, (route, pattern) in enumerate(ALL):
         rule = admission(pattern)
         if rule and "POST" in rule.methods and route not in offered:
             where = address(route, pattern, someone, NUMBERS["running"])  # type: ignore[arg-type]
-            for shift, cookies in enumerate(visitors[number % 3 :: 3]):
+            let_in = [cookies for cookies, viewer in visitors if rule.admits(viewer)] or [{}]
+            for shift in range(len(let_in) if SOAK else 2):
+                cookies = let_in[(number + shift) % len(let_in)]
                 answer, fault = attempt(ground, Form(where, where, "post", False, cookies), rotated(names, shift))
                 assert answer is None or answer.status_code != 413, where
                 found += [f"{where} {fault}"] if fault else []
@@ -177,13 +170,13 @@ def questions(ground: Ground) -> Iterator[tuple[str, Cookies]]:
         path = page.path.partition("?")[0]
         sent = {name: text.encode("utf-8", "surrogatepass")[:200] for name, text in rotated(asked, number).items()}
         yield f"{path}?{urlencode(sent)}", page.cookies
+        kinds = ("nul", "huge") if SOAK or number % 8 == 0 else ("huge",)  # `page` refuses a NUL for every view alike
         for value in resolve(path).kwargs.values():
-            for kind in ("nul", "huge") if str(value) in path else ():
+            for kind in kinds if str(value) in path else ():
                 if shape(changed := path.replace(str(value), quote(HOSTILE[kind]))):  # else it reaches no view
                     yield changed, page.cookies
 
 
-@pytest.mark.postgresql
 @pytest.mark.usefixtures("_unset_paper")
 def test_no_hostile_address_is_our_fault(ground: Ground) -> None:
     found, tried = [], 0
@@ -220,7 +213,6 @@ def is_refused(ground: Ground, form: Form, typed: dict[str, str]) -> bool:
     return True
 
 
-@pytest.mark.once
 @pytest.mark.usefixtures("_unset_paper")
 def test_what_was_typed_is_still_there_when_something_is_wrong(ground: Ground) -> None:
     """Texts are typed, everything else is left empty. A form that wants no more than that is sent quite empty too."""

@@ -13,9 +13,9 @@ from django.test import Client
 from django.urls import get_resolver, resolve
 
 from tests.pages import samples
-from tests.trust.walking import WRITTEN_BY_READING, Ground, is_html
+from tests.trust.walking import WALK, WRITTEN_BY_READING, Ground, is_html
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, WALK]
 
 FETCHED = {"script", "img", "link", "iframe", "object", "embed", "audio", "video", "source"}
 POLICY = {
@@ -137,5 +137,5 @@ def test_error_pages_too(ground: Ground, monkeypatch: pytest.MonkeyPatch) -> Non
 
 
 def test_reading_changes_nothing(ground: Ground) -> None:
-    """For the visitor of each page; `test_every_private_word.py` asks as everybody else and compares every table."""
+    """For the visitor of each page; `test_every_private_word.py` asks as others and compares every table."""
     assert not {page.path: page.wrote for page in ground.pages if page.wrote - WRITTEN_BY_READING}

@@ -1,7 +1,7 @@
 """Whoever asks, no page shows a private word of a row that the gate does not let her see.
 
 Every private column in the world of the samples gets a number of its own in each row. Then every address there is, with
-rows that are there, is asked by every kind of visitor; wherever a number turns up, the gate is asked about its row.
+rows that are there, is asked. Wherever a number turns up, all twelve visitors ask, and the gate is asked about its row.
 Paper is read before it is set, so that PDFs count too. All this reading must leave every table as it was.
 """
 
@@ -37,138 +37,18 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.places.models import Kind, Place
+from mulin.core.places.models import Place
 from mulin.core.places.queries import community_path
 from mulin.core.records import fragment_cache
 from mulin.core.records.writing import lines_of
 from tests.browsers import signed_in
 from tests.pages.samples_voice import NUMBERS
 from tests.project.test_who_sees_what import ALL, address
-from tests.trust.walking import WRITTEN_BY_READING, Ground, checksums, shape
+from tests.trust.private_columns import MARKS, ONLY, OPEN, PHONES, PRIVATE
+from tests.trust.walking import SOAK, WALK, WRITTEN_BY_READING, Ground, checksums, shape
 
-pytestmark = [pytest.mark.django_db, pytest.mark.once]
+pytestmark = pytest.mark.django_db
 
-PRIVATE = {
-    "access.Card": ["number"],
-    "access.Login": ["username", "sentences"],
-    "culture.Presence": ["name"],
-    "culture.SignUp": ["name"],
-    "collective.Stake": ["name", "why", "ended_why", "account"],
-    "deliberation.ResolutionObjection": ["name", "phone"],
-    "election.Custody": ["keepers", "seal"],
-    "election.Seat": ["name"],
-    "election.Voter": ["name"],
-    "imports.Changed": ["old", "new"],
-    "mediation.Case": ["mediator"],
-    "mediation.Party": ["name"],
-    "meetings.Attendance": ["name"],
-    "meetings.Listed": ["name"],
-    "notifications.Notification": ["text"],
-    "notifications.Wish": ["address"],
-    "people.Consent": ["wording"],
-    "people.Household": ["label"],
-    "people.Person": ["name", "phone"],
-    "places.Place": ["name"],
-    "records.Attachment": ["caption"],
-    "records.Sealed": ["text"],
-    "sharing.Loan": ["words", "answer", "look_out", "look_back"],
-    "timebank.Application": ["words", "why"],
-    "timebank.Help": ["words", "why", "objection_words", "answer", "insurance", "late_why"],
-    "voice.CallRequest": ["text", "outcome"],
-    "diary.DiaryAddition": ["text"],
-    "diary.DiaryEntry": ["text", "door"],
-    "diary.DiaryThing": ["what", "whom"],
-    "voice.Posted": ["address", "email", "media_url"],
-    "surveys.SurveyAnswer": ["name"],
-    "surveys.SurveyWords": ["text"],
-    "reports.Topic": ["words"],
-    "voice.Voice": ["address", "speaker_name", "speaker_phone", "ticket", "where"],
-}
-ONLY = {"places.Place": Q(kind=Kind.DOOR)}  # rows that are private, where others of the table are on every map
-# columns with words in tables that hold something about people, which are not planted, and why
-OPEN = {
-    "access.Login.display_name": "who works here is known by name",
-    "access.TakenTask.mark": "a hash",
-    "access.Look.purpose": "the database lets nobody change a look",
-    "care.Assessment.needs": "codes",
-    "care.Assessment.tips": "codes",
-    "care.Assessment.slots": "codes",
-    "care.Helper.skills": "codes",
-    "care.Helper.dialects": "codes",
-    "care.Helper.slots": "codes",
-    "care.Contact.name": "who is there for a door is public",
-    "care.Contact.phone": "who is there for a door is public",
-    "care.Contact.hours": "who is there for a door is public",
-    "care.Visit.recorder": "a reference",
-    "care.Visit.confirmer": "a reference",
-    "culture.Activity.title": "what is announced is public",
-    "culture.Activity.text": "what is announced is public",
-    "culture.Activity.needs": "what is announced is public",
-    "culture.Activity.rain_plan": "what is announced is public",
-    "culture.Activity.hope": "what is announced is public",
-    "culture.Activity.outcome": "what is announced is public",
-    "culture.Activity.words": "what is announced is public",
-    "culture.Presence.confirmer": "a reference",
-    "culture.Activity.kind": "a code",
-    "culture.SignUp.excused": "numbers of occasions",
-    "collective.Stake.ended": "a code",
-    "deliberation.Motion.text": "voted on in public",
-    "deliberation.Opinion.reason": "the public answer to an opinion",
-    "deliberation.ResolutionObjection.reason": "the public answer to an objection",
-    "election.Candidate.name": "who stands and what she says is public",
-    "election.Candidate.note": "who stands and what she says is public",
-    "election.Candidate.checker": "who stands and what she says is public",
-    "election.Candidate.speech": "who stands and what she says is public",
-    "election.Pledge.text": "who stands and what she says is public",
-    "governance.Rating.name": "the appraisal of an office holder is public",
-    "groups.Office.title": "who holds an office is public",
-    "groups.Office.holder_name": "who holds an office is public",
-    "imports.Changed.model": "the name of a table",
-    "imports.Changed.why": "a sentence about rows, without names",
-    "nearby.HomeService.name": "offered to everybody",
-    "nearby.HomeService.name_en": "offered to everybody",
-    "nearby.HomeService.does": "offered to everybody",
-    "nearby.HomeService.does_en": "offered to everybody",
-    "nearby.HomeService.phone": "offered to everybody",
-    "nearby.HomeService.hours": "offered to everybody",
-    "nearby.HomeService.fee": "offered to everybody",
-    "nearby.HomeService.source": "offered to everybody",
-    "people.DataRequest.result": "figures",
-    "people.Merge.steps": "what taking two records apart puts back; no page reads it",
-    "people.Person.source_list": "the path of a community",
-    "records.Entry.payload": "the public register; private texts stand in it as MACs",
-    **dict.fromkeys(
-        [f"culture.Lesson.{name}" for name in ("title", "teacher", "text", "captions", "note")],
-        "written for everybody; drafts are the desk's",
-    ),
-    **dict.fromkeys(["culture.Lesson.film", "culture.Lesson.sound"], "a hash"),
-    "culture.Lesson.writers": "references",
-    "press.Photo.alt": "read to everybody who cannot see the photo",
-    "press.Photo.credit": "who took a photo is named beside it",
-    "press.Photo.names": "who agreed to be shown is named beside the photo",
-    "voice.Voice.category": "a code",
-    "voice.Petition.aside": "references",
-    "people.Proof.services": "codes",
-    "timebank.Skill.called": "shown to everybody with her yes",
-    "timebank.Skill.words": "shown to everybody with her yes",
-    "timebank.Signature.objection": "about sums between communities",
-    "timebank.Help.arranger": "a reference",
-    "timebank.Help.earlier": "references",
-    "timebank.Help.recorder": "a reference",
-    "timebank.Help.confirmer": "a reference",
-    "timebank.Help.approver": "a reference",
-    "diary.DiaryEntry.versions": "shown with the text; not plain text",
-    "voice.Posted.attributes": "not plain text",
-    "surveys.SurveyAnswer.values": "figures",
-    "election.Seat.device": "a MAC",
-    "reports.Topic.place": "the name of a community",
-}
-# columns of marks, references and register numbers, whatever the table
-MARKS = re.compile(
-    r"(.*_)?(path|mac|key|by|ref|data|code|type)|about|actor|age|app|audience|author|field|hash|key|language|need|number"
-    r"|on_behalf_of|password|pin|previous|procedure|purposes|question|role|salt|sha256|stratum|subject|verb|viewer|voice"
-)
-PHONES = {"access.SecondFactor", "otp_totp.TOTPDevice"}  # secrets that only the set-up of a phone shows
 THROUGH = {  # rows that are seen with another
     "meetings.Invitation": "meeting",
     "voice.Correction": "voice",
@@ -177,6 +57,7 @@ THROUGH = {  # rows that are seen with another
     "voice.Evaluation": "voice",
     "voice.Posted": "voice",
 }
+SCOUTS = {"colleague", "unit", "resident", "passer-by"}  # one of each kind, whose rows the samples are
 SIGN = re.compile(rb"88123\d{6}")
 
 
@@ -315,12 +196,23 @@ def admitted(path: str, viewers: dict[str, Viewer], *, method: str) -> list[str]
     return [who for who, viewer in viewers.items() if method in rule.methods and rule.admits(viewer)]
 
 
-def _read(client: Client, path: str, sent: dict[str, object] | None) -> set[bytes]:
-    """The numbers that stand on a page."""
+def _read(client: Client, path: str, sent: dict[str, object] | None) -> set[bytes] | None:
+    """The numbers that stand on a page; None where she gets no page and no number."""
     answer = client.post(path, sent) if sent else client.get(path)
     assert answer.status_code < 500, path
     assert answer.status_code != 403, f"{path}: it would tell that there is something"
-    return set(SIGN.findall(b"".join(answer) if answer.streaming else answer.content))  # type: ignore[arg-type]
+    signs = set(SIGN.findall(b"".join(answer) if answer.streaming else answer.content))  # type: ignore[arg-type]
+    return signs if signs or answer.status_code == 200 else None
+
+
+def readings(path: str, clients: dict[str, Client], sent: dict[str, object] | None) -> dict[str, set[bytes] | None]:
+    """What each reads there. Where the SCOUTS get the page and see no number, the others ask only in soak."""
+    read = {who: _read(clients[who], path, sent) for who in clients if who in SCOUTS and not SOAK}
+    match = resolve(path.partition("?")[0])
+    by_role = not match.kwargs and not vars(match.func)["admission"].everybody  # such as Today: another page for each
+    if by_role or any(read.values()) or set() not in read.values():
+        read |= {who: _read(clients[who], path, sent) for who in clients if who not in read}
+    return read
 
 
 def typing() -> dict[str, dict[str, object]]:
@@ -345,6 +237,7 @@ def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     cache.clear()
 
 
+@WALK
 @pytest.mark.usefixtures("_unset_paper", "_less_repeated")
 def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Ground) -> None:
     paths = [path for path in dict.fromkeys(everywhere(ground)) if shape(path)]
@@ -355,8 +248,9 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
     viewers = {who: client.get("/").wsgi_request.viewer for who, client in asking.items()}
     shown: dict[tuple[bytes, str], str] = {}
     for path in (*paths, *typed):
-        for who in admitted(path, viewers, method="POST" if path in typed else "GET"):
-            for sign in _read(asking[who], path, typed.get(path)) & planted.keys():
+        clients = {who: asking[who] for who in admitted(path, viewers, method="POST" if path in typed else "GET")}
+        for who, signs in readings(path, clients, typed.get(path)).items():
+            for sign in planted.keys() & (signs or ()):
                 shown.setdefault((sign, who), path)
     assert {table for table, value in checksums().items() if value != before[table]} <= WRITTEN_BY_READING
 
@@ -376,6 +270,7 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
     assert "passer-by" not in {who for what in seen if not what.startswith("records.") for who in seen[what]}
 
 
+@pytest.mark.once
 def test_every_column_with_words_about_people_is_planted_or_has_a_reason() -> None:
     """A new table joins by being part of somebody's copy (`personal_data.register`)."""
     words = {

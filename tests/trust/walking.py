@@ -20,6 +20,7 @@ from typing import Any
 from urllib.parse import quote_plus, urljoin, urlsplit
 
 import lxml.html
+import pytest
 from django.conf import settings
 from django.contrib.auth import HASH_SESSION_KEY, SESSION_KEY, get_user
 from django.contrib.sessions.backends.db import SessionStore
@@ -36,6 +37,9 @@ from mulin.core.records.days import local_day
 from tests.pages import samples
 from tests.world import photo
 
+SOAK = bool(os.environ.get("MULIN_SOAK"))
+# `make test` builds and walks this world once, on PostgreSQL, which refuses more. `make soak` walks it on SQLite.
+WALK = pytest.mark.postgresql if os.environ.get("DATABASE_URL") else pytest.mark.soak
 Cookies = dict[str, str]
 SHAPES = ("what", "kind", "name", "role", "value")  # arguments that make another page of the same view
 TYPED = frozenset(["text", "search", "tel", "email", "url", "textarea"])
@@ -183,6 +187,18 @@ class Ground:
     def posts(self) -> list[Form]:
         """The forms that change something."""
         return [form for form in self.forms if form.method == "post"]
+
+    @cached_property
+    def accepted(self) -> list[Form]:
+        """The forms that take what somebody sends who means well and has her token. Each is sent once, and undone."""
+        token, found = browser({}).get("/say/").cookies["csrf"].value, []
+        for form in self.posts():
+            with self.undone():
+                client = browser({**form.cookies, "csrf": token}, enforce_csrf_checks=True)
+                status = client.post(form.action, {**filled(form), "csrfmiddlewaretoken": token}).status_code
+            assert status != 403, form
+            found += [form] if status in {200, 302} else []
+        return found
 
     def visitors(self) -> list[Cookies]:
         """Everybody whose eyes the samples borrow, the passer-by first."""
