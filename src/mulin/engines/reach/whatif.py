@@ -207,15 +207,16 @@ def _settle(after: Costs, before: Times, lost: Ints, seeds: Start, limit: int) -
 
 def _walk(after: Costs, time: Times, heap: list[tuple[int, int]], limit: int) -> None:
     """Dijkstra's search in plain Python: a change touches few junctions, and SciPy would fill whole rows."""
-    topology, weight = after.net.topology, after.to_goal
+    topology = after.net.topology
+    # A junction has about three ways, too few for NumPy's calls; an array's `data` gives plain integers.
+    begins, ends, weight, best = topology.indptr.data, topology.indices.data, after.to_goal.data, time.data
     heapq.heapify(heap)
     while heap:
         ms, node = heapq.heappop(heap)
-        if ms >= time[node]:
+        if ms >= best[node]:
             continue
-        time[node] = ms
-        part = slice(int(topology.indptr[node]), int(topology.indptr[node + 1]))
-        far, reached = topology.indices[part], ms + weight[part].astype(np.int64)
-        nearer = reached < np.minimum(time[far], limit + 1)
-        for pair in zip(reached[nearer].tolist(), far[nearer].tolist(), strict=True):
-            heapq.heappush(heap, pair)
+        best[node] = ms
+        for slot in range(begins[node], begins[node + 1]):
+            far, reached = ends[slot], ms + weight[slot]
+            if reached < best[far] and reached <= limit:
+                heapq.heappush(heap, (reached, far))
