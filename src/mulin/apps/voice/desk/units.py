@@ -30,6 +30,7 @@ from mulin.core.groups.models import Group
 from mulin.core.pages import Request, page
 from mulin.core.records import owed
 from mulin.core.records.days import local_day
+from mulin.core.records.queries import as_of, head
 from mulin.core.submit import status, submit
 
 SPAN = 3  # months of the three rates
@@ -45,10 +46,11 @@ def unit_home(request: Request) -> HttpResponse:
     units = tuple(row.pk for row in groups)
     if file := matters_saved(request, "手上的事", gate.visible(theirs(units), viewer, "export")):
         return file
-    figures, shown, rows = held(units, request.GET.get("page"), now=now)
     narrow = replace(span_of(now, SPAN), unit=str(unit.uuid)) if unit else span_of(now, SPAN)
     least = rates.least_on(local_day(now))
-    three = once(lambda: rates.three(narrow, now=now, least=least), narrow, least, now=now)
+    with as_of(head()):
+        figures, shown, rows = held(units, request.GET.get("page"), now=now)
+        three = once(lambda: rates.three(narrow, now=now, least=least), narrow, least, now=now)
     offered, climbed = held_by_others(units=units, uuids=viewer.groups)
     context = {
         "unit": unit,

@@ -9,6 +9,7 @@ from django.core.paginator import Page, Paginator
 from django.db.models import Count, F, OuterRef, Q, QuerySet, Subquery
 
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
+from mulin.apps.voice.queries.counted import once
 from mulin.apps.voice.queries.matters import ROWS, SHOWN, Row, in_state, told
 from mulin.apps.voice.queries.paging import part
 from mulin.apps.voice.rules.matter import LIVE
@@ -48,7 +49,8 @@ def held(units: tuple[int, ...], page: str | None, *, now: datetime) -> tuple[di
     owed = _owed(units)
     when = {name: in_state(name, now) for name in STATES} | {"late": _late(units, owed, now)}
     matters = theirs(units)
-    figures = matters.aggregate(**{name: Count("pk", filter=when[name]) for name in STATES})
+    sums = {name: Count("pk", filter=when[name]) for name in STATES}
+    figures = once(lambda: matters.aggregate(**sums), STATES, units, now=now)
     shown = Paginator(range(figures["running"]), ROWS).get_page(page)
     start = (shown.number - 1) * ROWS
     by_clock = part(matters.order_by(F("due_at").asc(nulls_last=True), "pk"), start, start + ROWS)
