@@ -13,6 +13,7 @@ from django.core.cache import cache
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
+from mulin.apps.voice.queries import counted
 from mulin.core.records import fragment_cache
 from mulin.project.bench import Figure
 from mulin.project.bench.pages.routes import Route
@@ -54,11 +55,12 @@ def questions(act: Callable[[], bytes]) -> list[str]:
 def after_writing() -> Iterator[None]:
     """Every part of a page is built anew, as right after somebody wrote in the register."""
     cache.clear()
-    before, fragment_cache.SECONDS = fragment_cache.SECONDS, 0
+    before = fragment_cache.SECONDS, counted.SECONDS, counted.SETTLED_SECONDS
+    fragment_cache.SECONDS = counted.SECONDS = counted.SETTLED_SECONDS = 0
     try:
         yield
     finally:
-        fragment_cache.SECONDS = before
+        fragment_cache.SECONDS, counted.SECONDS, counted.SETTLED_SECONDS = before
 
 
 def page(route: Route, *, rounds: int, times: int) -> Iterator[Figure]:
