@@ -64,7 +64,7 @@ RESTORE = [
 MOVE = [
     ("mulin.project.moving.copying", "empty", "after"),
     ("mulin.project.moving.copying", "differences", "before"),
-    ("mulin.project.moving.command", "_verify", "after"),
+    ("mulin.project.moving.schemas", "settle", "before"),
     ("mulin.project.moving.schemas", "settle", "after"),
 ]
 
