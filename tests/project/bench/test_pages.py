@@ -42,10 +42,11 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     assert Voice.objects.count() > 2 * TINY.matters
     assert list(checks.findings()) == []
     more = {}
-    for route in routes.routes(routes.today()):
-        route.ours()
-        route.ours()
-        more[f"{route.name}.queries"] = len(measuring.questions(route.ours))
+    with measuring.after_writing():
+        for route in routes.routes(routes.today()):
+            route.ours()
+            route.ours()
+            more[f"{route.name}.queries"] = len(measuring.questions(route.ours))
     assert all(number <= measuring.QUERIES for name, number in more.items() if name != "intake_post.queries")
     for one in (*OPENED, *LAST, *NAMING):  # other matters are opened now, and so small a town ends before page 500
         few.pop(f"{one}.queries")
