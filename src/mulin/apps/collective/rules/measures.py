@@ -17,6 +17,7 @@ SQUARE_METRES = {
     **dict.fromkeys(("市亩", "亩", "mu"), MU),
     **dict.fromkeys(("公顷", "ha"), Decimal(10_000)),
 }
+_LARGER = re.compile(r"(?<!\d)(?<!\d )[万千](?:平|亩|公顷|m)|公里|千米")  # the unit 万亩, not the figure in 1.2万亩
 TIMES_A_YEAR = {"半年": 2, "季": 4, "月": 12, "年": 1, "month": 12, "year": 1}
 _PERIOD = re.compile("|".join(TIMES_A_YEAR))
 # how often it is paid and in which year do not say what the sum is for: 年租金（按季支付）, 2026年月租金
@@ -51,7 +52,7 @@ def area_unit(text: str) -> Decimal | None:
     """Square metres in the unit that a cell or the head of a column names."""
     written = typed.plain(text).lower()
     found = {size for name, size in SQUARE_METRES.items() if re.search(rf"(?<![a-z]){re.escape(name)}", written)}
-    return found.pop() if len(found) == 1 and not re.search("[万千]|公里", written) else None
+    return found.pop() if len(found) == 1 and not _LARGER.search(written) else None
 
 
 def area(text: str, unit: Decimal | None = None) -> int:
