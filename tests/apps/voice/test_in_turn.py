@@ -7,11 +7,10 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import answering, intake
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.rules.words import suggested
 from mulin.core.access.viewers import SLIPS
 from tests.browsers import signed_in
 from tests.project.homes import settle
-from tests.world import build, photo
+from tests.world import build, later, photo
 
 pytestmark = pytest.mark.django_db
 
@@ -24,14 +23,13 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     )
     worker = signed_in("gh-worker", "worker", world.gh)
     assert f'href="/desk/voice/{first}/?back=next"' in worker.get("/desk/voices/").text
-    form = worker.get(f"/desk/voice/{first}/?back=next").context["open_form"]
-    sent = {"title": form["title"].value(), "category": "shared", "klass": "ordinary", "ask": "routed", "back": "next"}
+    sent = {"title": "楼道照明维修", "category": "shared", "klass": "ordinary", "ask": "routed", "back": "next"}
 
     refused = worker.post(f"/desk/voice/{first}/open/", {**sent, "category": ""})
     assert 'name="back" value="next"' in refused.text
     following = worker.post(f"/desk/voice/{first}/open/", sent, follow=True)
     assert following.redirect_chain == [(f"/desk/voice/{skipped}/?back=next", 302)]
-    assert Matter.objects.values_list("title", "description").get() == ("楼道灯坏了三天", "楼道灯坏了三天")
+    assert Matter.objects.values_list("title", "description").get() == ("楼道照明维修", "楼道照明维修")
     assert f'href="/desk/voice/{last}/?back=next"' in following.text
 
     end = worker.post(f"/desk/voice/{last}/answer/", {"text": "在派出所办", "back": "next"}, follow=True)
@@ -43,20 +41,13 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     assert blank.context["answer_form"]["text"].label == "怎么答复的（不公开）"
 
 
-@pytest.mark.parametrize(
-    ("words", "title"),
-    [
-        ("我们楼下的垃圾没人收", "楼下的垃圾没人收"),
-        ("王桂芳把楼道堵住了，电动车进不去", "电动车进不去"),
-        ("隔壁老李家的狗天天叫", ""),
-        ("３幢２０１门口漏水", ""),
-        ("公交 12 路早班车总是不来", ""),
-        ("请居委会问问：旅游还组织不组织？", "旅游还组织不组织"),
-        ("我有糖尿病想申请低保", ""),
-    ],
-)
-def test_a_suggested_title_names_nobody(words: str, title: str) -> None:
-    assert suggested(words, ["王桂芳"]) == title
+def test_the_public_title_is_never_prefilled_from_the_words() -> None:
+    world = build()
+    worker = signed_in("gh-worker", "worker", world.gh)
+    for words in ("我们楼下的垃圾没人收", "儿子拿走存折还动手打人，别让他知道", "隔壁老李家的狗天天叫"):
+        voice = intake.record(by=world.worker, now=later(), words=words, channel="counter", place=world.door).voice
+        form = worker.get(f"/desk/voice/{voice.thread.number}/").context["open_form"]
+        assert [form[name].value() or "" for name in ("title", "description", "message")] == ["", "", ""]
 
 
 def test_promise_and_result_stand_above_the_question(client) -> None:

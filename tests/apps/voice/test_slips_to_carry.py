@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.models import Voice
 from mulin.core.places.actions import door
 from tests.browsers import signed_in
@@ -34,10 +34,32 @@ def test_slips_come_out_as_one_walks_and_the_nameless_can_wait(world: World) -> 
     page = worker.post("/desk/slips/", {**run, "named_only": "on"}).content.decode()
     assert re.findall(r'class="number">([^<]+)', page) == [low, high]
     assert Voice.objects.get(thread__number=low).place.name in page
-    assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', page) == ["楼道灯坏了三天", "反映问题"]
-    assert not {word for word in ("不敢下楼", "王大爷") if word in page}
+    assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', page) == ["反映问题", "反映问题"]
+    assert not {word for word in ("楼道灯", "不敢下楼", "王大爷") if word in page}
     assert Voice.objects.get(slip_printed_at=None).thread.number == nameless
 
     assert worker.post("/desk/slips/", {"number": nameless, "named_only": "on"}).status_code == 302
     page = worker.post("/desk/slips/", run).content.decode()
     assert re.findall(r'class="number">([^<]+)', page) == [low, high, nameless]
+
+
+@pytest.mark.usefixtures("_unset_paper")
+def test_the_outside_shows_a_workers_title_or_the_kind_and_never_the_speakers_words(world: World) -> None:
+    cases = [  # her words, the title of her matter, what the outside says
+        ("儿子拿走存折还动手打人，千万别让他知道我来过", "", "反映问题"),
+        ("查出来是肺癌晚期，想问问有什么补助", "", "反映问题"),
+        ("楼道灯坏了三天，我不敢下楼", "楼道照明维修", "楼道照明维修"),
+        ("媳妇把房产证藏起来了，怎么办", "媳妇把房产证藏起来了", "反映问题"),
+        ("女婿欠了3万，天天有人来敲门", "女婿欠了 ３ 万！", "反映问题"),
+    ]
+    worker = signed_in("gh-worker", "worker", world.gh)
+    for words, title, outside in cases:
+        number = said(world, "3-403", words)
+        if title:
+            facts = {"title": title, "description": title, "category": "other", "klass": "ordinary"}
+            matters.open_matter(number=number, by=world.worker, now=later(), **facts)
+        page = worker.post("/desk/slips/", {"number": number, "key": number}).text
+        pdf = worker.post("/desk/slips/", {"number": number, "key": number, "as": "pdf"}).text
+        assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', page) == [outside]
+        assert re.findall(r"about='([^']*)'", pdf) == [outside]
+        assert words[:4] not in page + pdf

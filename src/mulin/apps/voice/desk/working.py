@@ -38,7 +38,6 @@ from mulin.apps.voice.queries.matters import (
 )
 from mulin.apps.voice.queries.paging import Deep
 from mulin.apps.voice.queries.requests import sent_with
-from mulin.apps.voice.rules import words
 from mulin.apps.voice.table import waiting_table
 from mulin.apps.voice.views.threads import filters_of
 from mulin.core import gate
@@ -115,8 +114,6 @@ def _beside(viewer: Viewer, voice: Voice, together: Sequence[str]) -> _Beside:
 def _open_form(voice: Voice, beside: _Beside, data: Any = None) -> OpenForm:
     today, units = local_day(timezone.now()), units_for(voice.place_path)
     initial: dict[str, Any] = {"klass": "ordinary", "ask": OpenForm.ROUTED, "where": in_public(voice)}
-    names = (voice.speaker_name, voice.speaker.name if voice.speaker else "")
-    initial["title"] = words.suggested(voice.words.text, names)
     if filed := voice.posted.service_code if hasattr(voice, "posted") else voice.category:
         initial["category"] = filed
     rows = beside.ticked or [one.row for one in beside.alike if isinstance(one.row, Voice)]

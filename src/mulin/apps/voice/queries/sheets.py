@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.voice.models import Sheet, Voice, VoiceLink
-from mulin.apps.voice.rules import words
+from mulin.apps.voice.rules.words import is_quoted_from
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
@@ -67,18 +67,17 @@ def door_of(voice: Voice) -> str:
 
 
 def subjects(voices: Sequence[Voice]) -> dict[int, str]:
-    """What each is about, for the outside of its slip: its matter's public title, else a clause that names nobody.
+    """What each voice is about, for the outside of its slip: its matter's public title, else only its kind.
 
-    Where the words have no such clause, or were erased, only their kind is told.
+    A title copied from the speaker's words is held back even though it is public: the slip puts it beside her door.
     """
     links = VoiceLink.objects.filter(voice__in=voices, undone_at=None).order_by("pk")
-    public = dict(links.values_list("voice", "matter__title"))
-    return {
-        voice.pk: public.get(voice.pk)
-        or words.suggested(voice.words.text, (voice.speaker_name, voice.speaker.name if voice.speaker else ""))
-        or voice.get_kind_display()
-        for voice in voices
-    }
+    titles = dict(links.values_list("voice", "matter__title"))
+    found = {}
+    for voice in voices:
+        title = titles.get(voice.pk)
+        found[voice.pk] = title if title and not is_quoted_from(title, voice.words.text) else voice.get_kind_display()
+    return found
 
 
 def round_of(numbers: Iterable[str], *, named_only: bool) -> list[str]:

@@ -1,22 +1,13 @@
-"""Typed words as they may be stored, and a first title taken from them."""
+"""Typed words as they may be stored, and whether another text repeats them."""
 
 from __future__ import annotations
-
-import re
-from collections.abc import Iterable
 
 from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
+from mulin.engines.text import normal
 
 LONGEST = 20_000  # characters of one voice, and of one entry of a diary
-CLAUSE = re.compile(r"[^，。！？；：,.!?;:\s]+")
-SPACED = re.compile(r" *(\d+) *")  # the spaces around a number end no clause
-OPENING = re.compile(r"^(?:我(?:想|要|来)?(?:反映|说)(?:一下)?|请问|请.{0,3}问问|麻烦|那个|我们的?|咱们的?)+")
-PERSONAL = re.compile(
-    r"\d|[我你您他她]|[老小阿][王李张刘陈杨黄赵吴周]|大[爷妈伯]|阿[姨婆]|师傅|先生|女士|家的|病|低保|残疾"
-)
-SHORTEST_TITLE, LONGEST_TITLE = 5, 24
 
 
 def tidy(raw: str) -> str:
@@ -37,17 +28,13 @@ def fitting(raw: str, most: int = LONGEST) -> str:
     return text
 
 
-def suggested(words: str, names: Iterable[str] = ()) -> str:
-    """The first clause without a number, a known name or a word for a person; the worker reads it before it is public.
+def is_quoted_from(text: str, words: str) -> bool:
+    """Whether the text is a part of the words, apart from spacing, punctuation and the width of characters.
 
-    >>> suggested("我想反映一下，楼道灯坏了三天，我不敢下楼。")
-    '楼道灯坏了三天'
-    >>> suggested("3-201 的王大爷天天半夜唱歌")
-    ''
+    >>> is_quoted_from("３号楼 灯坏了！", "我想反映一下，3号楼灯坏了，我不敢下楼。")
+    True
+    >>> is_quoted_from("楼道照明维修", "楼道灯坏了三天")
+    False
     """
-    for found in CLAUSE.findall(SPACED.sub(r"\1", words))[:3]:
-        clause = OPENING.sub("", found)
-        named = PERSONAL.search(clause) or any(name and name in clause for name in names)
-        if SHORTEST_TITLE <= len(clause) <= LONGEST_TITLE and not named:
-            return clause
-    return ""
+    part, whole = ("".join(filter(str.isalnum, normal(one))) for one in (text, words))
+    return part in whole
