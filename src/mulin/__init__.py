@@ -2,6 +2,6 @@
 
 from mulin import former
 
-__version__ = "0.2.0.dev0"
+__version__ = "0.2.0"
 
 former.install()
