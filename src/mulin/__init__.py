@@ -2,6 +2,6 @@
 
 from mulin import former
 
-__version__ = "0.2.0"
+__version__ = "0.3.0.dev0"
 
 former.install()
