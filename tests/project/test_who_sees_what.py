@@ -151,7 +151,7 @@ def look_at(answer: HttpResponse, *, rule: Admission, visitor: str, enters: bool
         if answer.status_code == 302:
             assert answer.headers["Location"].startswith("/in/"), told
     body = b"" if answer.streaming else answer.content
-    if visitor in {"passer-by", "worker elsewhere", "unit", "other unit"}:
+    if visitor in {"passer-by", "worker elsewhere", "callback", "unit", "other unit"}:
         assert CANARY.encode() not in body, told
         assert NAME.encode() not in body, told
     if not (enters and "/phone/" in told):  # the pages that show a number, and write down that they did

@@ -74,13 +74,14 @@ class Bar(NamedTuple):
 
 @dataclass(frozen=True)
 class _Entry:
-    """A link that is shown where its page exists; `verb` says who needs it."""
+    """A link that is shown where its page exists; `verb` or `or_verb` says who needs it."""
 
     name: str
     title: Text
     icon: str = ""
     short: Text = ""
     verb: str = ""
+    or_verb: str = ""
     unit: bool = False
     near: tuple[str, ...] = ()  # addresses that belong to it without beginning like it
     daily: bool = False  # stands first in the bar of the desk
@@ -108,7 +109,7 @@ FOOTER = (
     _Entry("register", _("公开台账")),
 )
 DESK = (
-    _Entry("desk", _("今天"), "layout-list", verb="voice.read", daily=True),
+    _Entry("desk", _("今天"), "layout-list", verb="voice.read", or_verb="voice.judge", daily=True),
     _Entry("voice:unit", _("我们单位的事"), "layout-list", unit=True, daily=True),
     _Entry(
         "voice:intake",
@@ -221,7 +222,7 @@ def links(entries: tuple[_Entry, ...], path: str, viewer: Viewer | None = None) 
     """Only the doors that lead somewhere, and only those the viewer may open."""
     found, near = [], []
     for entry in entries:
-        if entry.verb and not (viewer and viewer.can_somewhere(entry.verb)):
+        if entry.verb and not (viewer and viewer.verbs & {entry.verb, entry.or_verb}):
             continue
         if entry.unit and not (viewer and viewer.groups and not viewer.grants):
             continue

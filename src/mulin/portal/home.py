@@ -97,7 +97,8 @@ def desk(request: Request) -> HttpResponse:
     viewer = request.viewer
     if not viewer.grants:
         return redirect("voice:unit" if viewer.groups else "home")
-    if not viewer.can_somewhere("voice.read"):
+    reads = viewer.can_somewhere("voice.read")
+    if not reads and not viewer.can_somewhere("voice.judge"):
         if viewer.can_somewhere("system.run"):  # a steward must not miss a failed night
             for task in owed.waiting(viewer, now=timezone.now(), only="upkeep.night"):
                 return redirect(task.url)
@@ -111,4 +112,4 @@ def desk(request: Request) -> HttpResponse:
         "now": now,
         "day": local_day(now),
     }
-    return render(request, "portal/desk.html", context)
+    return render(request, "portal/desk.html" if reads else "portal/desk_caller.html", context)

@@ -219,11 +219,12 @@ def test_who_rings_sees_the_number_and_it_is_written_down(world: World) -> None:
     number = Voice.objects.get().thread.number
     assert world.wang.phone not in worker.get(f"/desk/voice/{number}/").content.decode()
     assert worker.get(f"/desk/phone/{number}/").status_code == 405
-    page = signed_in("callback", "callback", world.street).post(f"/desk/phone/{number}/")
+    assert signed_in("callback", "callback", world.street).post(f"/desk/phone/{number}/").status_code == 404  # it waits
+    page = signed_in("gh-colleague", "worker", world.gh).post(f"/desk/phone/{number}/")
     assert world.wang.phone in page.content.decode()
     look = Look.objects.get()
     assert (look.subject, look.field, look.purpose, look.viewer) == (
-        world.wang.uuid, "phone", number, world.callback.ref
+        world.wang.uuid, "phone", number, world.colleague.ref
     )  # fmt: skip
     assert signed_in("yx-worker", "worker", world.yx).post(f"/desk/phone/{number}/").status_code == 404
     assert Look.objects.count() == 1

@@ -159,7 +159,7 @@ def test_the_list_is_filtered_as_the_page_and_holds_only_ones_own(town: Street) 
 
 def test_who_may_not_see_a_list_does_not_get_it(town: Street) -> None:
     callback = client("callback", town.gh)
-    pages = [page for kind, page in PAGES.items() if kind != "voices"]  # who rings up has to know what was said
+    pages = PAGES.values()
     assert {callback.get(f"{page}{'&' if '?' in page else '?'}save=csv").status_code for page in pages} == {404}
 
 

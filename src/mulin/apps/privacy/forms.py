@@ -33,7 +33,7 @@ class SheetForm(forms.Form):
         for name, label in QUESTIONS[kind].items():
             self.fields[name] = forms.CharField(label=label, max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
         if kind == Kind.ACCESS:
-            staff = staff_with({"people.read", "voice.read"}, today)
+            staff = staff_with({"people.read", "voice.read", "voice.judge"}, today)
             self.fields["staff"] = forms.MultipleChoiceField(
                 label=_("可以查看的人"), choices=list(staff.items()), widget=forms.CheckboxSelectMultiple
             )

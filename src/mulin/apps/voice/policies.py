@@ -1,7 +1,7 @@
 """Who sees voices and matters.
 
 The words of a voice are seen by those whose work it is to hear it and by whoever holds its slip. A unit that answers
-sees the matter, never the speaker.
+sees the matter, never the speaker. The follow-up caller sees a voice only while it is on her call list.
 """
 
 from __future__ import annotations
@@ -9,22 +9,34 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from django.db.models import Q, QuerySet
+from django.utils import timezone
 
 from mulin.apps.voice.models import Commitment, Matter, Petition, Sheet, Voice
+from mulin.apps.voice.queries.ringing import on_call_list
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
 _AFTER_PETITION = (Voice.State.REFERRED, Voice.State.WITHDRAWN)  # in other states the query is spared
 
 
+def _only_rings(viewer: Viewer) -> bool:
+    """Whether the viewer takes down judgements at a place where she does not read every voice."""
+    return any(grant.verb == "voice.judge" and not viewer.can("voice.read", grant.path) for grant in viewer.grants)
+
+
 class VoicePolicy:
-    """Staff of the place, the speaker by card, the unit that spoke, the holder of the slip; nobody who stands aside."""
+    """Staff of the place, the speaker by card, the unit that spoke, the holder of the slip, whoever has to ring her.
+
+    Nobody who stands aside from its petition.
+    """
 
     def visible(self, rows: QuerySet[Voice], viewer: Viewer, purpose: str) -> QuerySet[Voice]:  # noqa: ARG002
         """Rows for any purpose."""
         own = Q(speaker__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         if viewer.groups:
             own |= Q(speaker_group__uuid__in=viewer.groups)
+        if _only_rings(viewer):
+            own |= on_call_list(viewer, now=timezone.now())
         if viewer.ref and viewer.grants:
             rows = rows.exclude(pk__in=Petition.objects.filter(aside__contains=viewer.ref).values("voice"))
         return rows.filter(own | viewer.scope("voice.read") | Q(thread__number__in=viewer.slips))
@@ -41,7 +53,10 @@ class VoicePolicy:
         if row.state in _AFTER_PETITION and hasattr(row, "petition") and viewer.ref in row.petition.aside.split():
             return False
         if verb == "read":
-            return own or viewer.can("voice.read", row.place_path)
+            if own or viewer.can("voice.read", row.place_path):
+                return True
+            rings = viewer.can("voice.judge", row.place_path)
+            return rings and Voice.objects.filter(on_call_list(viewer, now=timezone.now()), pk=row.pk).exists()
         return viewer.can(verb, row.place_path)
 
 

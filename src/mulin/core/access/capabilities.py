@@ -69,7 +69,7 @@ ROLES: dict[str, Role] = {
     role.code: role
     for role in (
         Role("worker", _("社工"), _COUNTER),
-        Role("callback", _("回访员"), ("voice.read", "voice.judge", "care.confirm")),
+        Role("callback", _("回访员"), ("voice.judge", "care.confirm")),
         Role(
             "secretary",
             _("社区书记"),

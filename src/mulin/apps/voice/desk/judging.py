@@ -21,7 +21,7 @@ from mulin.apps.voice.matter_body import drawn
 from mulin.apps.voice.models import CallRequest, Evaluation, Voice
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.matters import ROWS
-from mulin.apps.voice.queries.ringing import in_turn, judged_today, to_ring
+from mulin.apps.voice.queries.ringing import in_turn, judged_today, recently_listed, to_ring
 from mulin.apps.voice.queries.staff import registered_as
 from mulin.apps.voice.queries.voices import own_page
 from mulin.apps.voice.table import call_table
@@ -82,12 +82,24 @@ def _on(request: Request) -> HttpResponse:
     return redirect("voice:calls")
 
 
+def _left_the_list(request: Request, number: str) -> HttpResponse:
+    """Answer a button pressed on an outdated call list with the reason; any other hidden voice is not found."""
+    voice = recently_listed(request.viewer, number, now=timezone.now()) if request.method == "POST" else None
+    if voice is None:
+        raise Http404
+    why = _not_to_ring(voice) or _("这一位已经不在名单上了，不用再问；这次没有记下什么。")
+    messages.warning(request, f"{number} {why}")
+    return _on(request)
+
+
 @page(verb="voice.judge", post=True)
 def judge_for_her(request: Request, number: str) -> HttpResponse:
     """Write down what she says of the result; never by the unit, never by whoever recorded the voice."""
     viewer = request.viewer
     rows = Voice.objects.select_related("thread", "words", "place", "speaker__place")
-    voice = gate.get(rows, viewer, "read", thread__number=number)
+    voice = gate.visible(rows, viewer, "read").filter(thread__number=number).first()
+    if voice is None:
+        return _left_the_list(request, number)
     gate.need(viewer, "voice.judge", voice)
     now = timezone.now()
     missed = "rung" in request.POST
@@ -138,7 +150,9 @@ def phone(request: Request, number: str) -> HttpResponse:
     """The number to ring; that it was looked at, by whom and what for, is written down for the person concerned."""
     viewer = request.viewer
     rows = Voice.objects.select_related("thread", "place", "speaker")
-    voice = gate.get(rows, viewer, "read", thread__number=number)
+    voice = gate.visible(rows, viewer, "read").filter(thread__number=number).first()
+    if voice is None:
+        return _left_the_list(request, number)
     gate.need(viewer, "voice.judge", voice)
     if why := _not_to_ring(voice):
         messages.warning(request, f"{number} {why}")
@@ -155,7 +169,8 @@ def phone(request: Request, number: str) -> HttpResponse:
         asked = _questions(request, voice, form, RungForm(prefix="rung"))
         response = render(request, "voice/judge_desk.html", {**asked, "digits": digits})
     else:
-        response = render(request, "voice/phone.html", {"voice": voice, "digits": digits})
+        reads = viewer.can("voice.read", voice.place_path)
+        response = render(request, "voice/phone.html", {"voice": voice, "digits": digits, "reads": reads})
     response["Cache-Control"] = "no-store"
     return response
 

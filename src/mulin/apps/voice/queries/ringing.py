@@ -8,6 +8,7 @@ from django.db.models import Case, F, Q, QuerySet, When
 
 from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries.voices import to_ask
+from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core.gate import Viewer
 from mulin.core.records.days import local_day, midnight
 from mulin.core.records.owed import last_moment
@@ -47,3 +48,22 @@ def judged_today(viewer: Viewer, *, now: datetime) -> QuerySet[Evaluation]:
     rows = Evaluation.objects.filter(viewer.scope("voice.judge", "voice__place_path"), by=viewer.ref)
     rows = rows.filter(at__gte=midnight(local_day(now))).exclude(voice__state__in=Voice.GONE)
     return rows.select_related("voice__thread", "voice__speaker", "matter", "comment").order_by("-pk")
+
+
+def on_call_list(viewer: Viewer, *, now: datetime) -> Q:
+    """The condition for the voices that a caller works with.
+
+    These are the speakers she still has to ask, and those whose judgement she wrote down: for the rest of that day,
+    and as long as she can take it out again.
+    """
+    still_open = Q(matter__phase__in=[*JUDGING], round=F("matter__round"))
+    written = Evaluation.objects.filter(viewer.scope("voice.judge", "voice__place_path"), by=viewer.ref)
+    written = written.filter(still_open | Q(at__gte=midnight(local_day(now)))).exclude(voice__state__in=Voice.GONE)
+    return Q(pk__in=to_ask(viewer).order_by().values("pk")) | Q(pk__in=written.values("voice"))
+
+
+def recently_listed(viewer: Viewer, number: str, *, now: datetime) -> Voice | None:
+    """The voice that may still stand on a call list loaded earlier today: its matter is being judged, or was today."""
+    judged = Q(links__matter__phase__in=[*JUDGING]) | Q(links__matter__evaluations__at__gte=midnight(local_day(now)))
+    rows = Voice.objects.filter(viewer.scope("voice.judge"), judged, links__undone_at=None, thread__number=number)
+    return rows.select_related("thread", "speaker").first()

@@ -1,0 +1,121 @@
+"""The follow-up caller sees whom she has to ring, and nobody else."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import timedelta
+
+import pytest
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.voice.actions import answering, intake, joining, judging, matters
+from mulin.apps.voice.models import Evaluation, Voice
+from mulin.core import gate
+from mulin.core.gate import Grant, Viewer
+from tests.browsers import signed_in
+from tests.world import World
+
+pytestmark = pytest.mark.django_db
+SOLVED = {"solved": "yes", "heard": "yes", "satisfied": "4", "how": "phone"}
+
+
+@dataclass(frozen=True)
+class Numbers:
+    """A voice that waits, one whose matter is running, and two whose matter is being judged."""
+
+    waiting: str
+    running: str
+    first: str
+    second: str
+
+
+@pytest.fixture
+def numbers(world: World) -> Numbers:
+    acting = {"by": world.worker, "now": timezone.now()}
+    said = [
+        ("存折被儿子拿走", "赵等待"),
+        ("屋顶漏雨发霉", "钱在办"),
+        ("台阶缺了一角", "孙待评"),
+        ("台阶绊倒过人", "周待评"),
+    ]
+    found = []
+    for place, (words, name) in enumerate(said):
+        speaker = intake.Speaker(name=name, phone=f"0000000200{place}")
+        slip = intake.record(words=words, channel="counter", place=world.door, speaker=speaker, **acting)
+        found.append(slip.voice.thread.number)
+    made = Numbers(*found)
+    for number in (made.running, made.first):
+        wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
+        matters.open_matter(number=number, ask=world.property, **wording, **acting)
+    joining.link(voice=made.second, matter=made.first, **acting)
+    answering.explain(number=made.first, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now())
+    return made
+
+
+def caller_of(world: World) -> Client:
+    return signed_in("callback", "callback", world.street)
+
+
+def seen(viewer: Viewer) -> set[str]:
+    """The numbers of the voices that the viewer sees; lists and single rows must agree."""
+    listed = set(gate.visible(Voice.objects.all(), viewer, "list").values_list("thread__number", flat=True))
+    assert listed == {voice.thread.number for voice in Voice.objects.all() if gate.may(viewer, "read", voice)}
+    return listed
+
+
+def test_no_list_search_export_or_address_shows_anybody_else(world: World, numbers: Numbers) -> None:
+    caller = caller_of(world)
+    assert seen(world.callback) == {numbers.first, numbers.second}
+    assert seen(Viewer(ref="login:elsewhere", grants=(Grant("voice.judge", world.yx.path),))) == set()
+
+    closed = ["/desk/voices/", "/desk/voices/?save=csv", "/desk/matters/", f"/desk/matter/{numbers.running}/"]
+    for number in (numbers.waiting, numbers.running):
+        closed += [f"/desk/voice/{number}/", f"/desk/judge/{number}/"]
+        assert caller.post(f"/desk/phone/{number}/").status_code == 404
+        assert caller.post(f"/desk/judge/{number}/", SOLVED).status_code == 404
+    worker = signed_in("gh-worker", "worker", world.gh)
+    assert {path: (worker.get(path).status_code, caller.get(path).status_code) for path in closed} == dict.fromkeys(
+        closed, (200, 404)
+    )
+
+    searches = [f"/search/?q={words}" for words in ("存折", "漏雨", "00000002000", numbers.waiting)]
+    assert "被儿子拿走" in worker.get(searches[0]).text
+    for path in ("/desk/", "/desk/tasks/", "/desk/calls/", "/desk/calls/?save=csv", *searches):
+        answer = caller.get(path, follow=True)
+        text = answer.getvalue().decode()
+        assert [word for word in ("儿子拿走", "发霉", "赵等待", "钱在办") if word in text] == [], path
+    today = caller.get("/desk/").text
+    assert "请人评一评：2" in today
+    assert "等处理的民声" not in today
+
+
+def test_she_sees_a_speaker_until_her_own_work_on_it_is_over(world: World, numbers: Numbers, time_machine) -> None:
+    caller = caller_of(world)
+    page = caller.post(f"/desk/phone/{numbers.first}/").text
+    assert "tel:00000002002" in page
+    assert "台阶缺了一角" in page
+    assert caller.post(f"/desk/judge/{numbers.first}/", SOLVED).status_code == 302
+
+    time_machine.move_to((timezone.now() + timedelta(days=1)).timestamp())
+    caller = caller_of(world)
+    assert "不是本人说的，去掉" in caller.get(f"/desk/judge/{numbers.first}/").text  # the round is still open
+    for _press in range(2):
+        assert caller.post(f"/desk/judge/{numbers.second}/", {**SOLVED, "key": "k" * 32}).status_code == 302
+    assert Evaluation.objects.count() == 2
+    assert seen(world.callback) == {numbers.second}  # the matter is closed; this one she wrote down today
+
+    time_machine.move_to((timezone.now() + timedelta(days=1)).timestamp())
+    assert seen(world.callback) == set()
+    assert caller_of(world).post(f"/desk/phone/{numbers.second}/").status_code == 404
+
+
+def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: World, numbers: Numbers) -> None:
+    caller, holder = caller_of(world), Viewer(slips=frozenset({numbers.first}))
+    judging.judge(voice=numbers.first, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=timezone.now())
+    assert seen(world.callback) == {numbers.second}
+    assert caller.get(f"/desk/judge/{numbers.first}/").status_code == 404
+    for path in (f"/desk/phone/{numbers.first}/", f"/desk/judge/{numbers.first}/"):
+        page = caller.post(path, SOLVED, follow=True).text
+        assert "已经不在名单上了" in page
+        assert [word for word in ("孙待评", "00000002002", "缺了一角") if word in page] == []
