@@ -65,6 +65,8 @@ def _messages(args: argparse.Namespace) -> int:
             dry=args.dry_run,
             limit=args.limit,
             sheet=args.sheet,
+            answers=args.answer,
+            afresh=args.afresh,
         )
     except (spreadsheet.BadTable, ValueError) as bad:
         print(f"读不了：{bad}")
@@ -122,6 +124,7 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--dry-run", action="store_true")
     one.add_argument("--rejects", type=Path, help="where the rows that did not come in are written")
     one.add_argument("--limit", type=int, default=0)
+    lists.add_answer_options(one)
     one.set_defaults(run=_messages)
     return top
 

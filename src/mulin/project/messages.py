@@ -7,7 +7,7 @@ written into a file of rejects.
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
@@ -15,9 +15,9 @@ from pathlib import Path
 from mulin.core.csv_export import as_csv
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.project.imports import history
+from mulin.project.imports import console, history, memory
 from mulin.project.imports.fields import VOICES, doubted, guess, unused
-from mulin.project.imports.lists import KINDS, bring_in
+from mulin.project.imports.lists import KINDS, ask_questions, bring_in
 from mulin.project.imports.models import Import
 from mulin.project.imports.plan import Plan
 from mulin.project.spreadsheet import ALL_BYTES, BadTable, Sheet, read
@@ -78,15 +78,17 @@ def run(
     dry: bool,
     limit: int = 0,
     sheet: str = "",
+    answers: Sequence[str] = (),
+    afresh: bool = False,
 ) -> Outcome:
     """Read a file into voices, batch by batch; each batch is one transaction.
 
-    `place` is where rows belong that name none.
+    `place` is where rows belong that name none. `answers` are the values of `--answer`.
 
     Raises
     ------
     BadTable
-        The file as a whole cannot be read.
+        The file as a whole cannot be read, or a question about it is open.
     """
     if not path.is_file():
         raise BadTable(f"没有这个文件：{path}")
@@ -94,11 +96,19 @@ def run(
     found = read(data, sheet=sheet, most_rows=EVERY_ROW, most_bytes=ALL_BYTES, longest=ALL_BYTES)
     found = found.part(0, limit) if limit else found
     mapped, kind = mapping(found.head, chosen), KINDS["voices"]
+    last, given = memory.recall(kind.code, found.head, by), console.parse_answers(answers)
+    last = memory.Memory(last.headings) if afresh else last
+    draft = ask_questions(kind, found, mapped, by=by, community=place, given=given, remembered=last.answers)
+    console.check_answers(draft, given)
+    sys.stdout.writelines(f"{line}\n" for line in console.describe_questions(draft))
+    console.require_answers(draft)
+    choices = last.updated(found.head, mapped, draft)
+    found, mapped = draft.sheet, draft.mapped
     outcome = Outcome(unread=unused(found, mapped), told=[*found.told, *kind.remarks(found, mapped)])
     if dry:
         _add(outcome, kind.make(by=by, now=now, community=place).check(found, mapped), found)
         return outcome
-    source = history.begin(kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet)
+    source = history.begin(kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices)
     history.finish(source)  # each batch is complete: what a run that was broken off brought in can be undone too
     outcome.source = source
     for start in range(0, len(found.lines), BATCH):

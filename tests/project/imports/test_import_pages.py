@@ -176,5 +176,5 @@ def test_a_list_without_rows_is_named(town, worker):
 def test_checking_asks_the_same_few_questions(town, worker, rows, django_assert_max_num_queries):
     text = "姓名,门牌\n" + "".join(f"人{n},3-{n + 300}\n" for n in range(rows))
     staged = upload(worker, text)["Location"]
-    with django_assert_max_num_queries(12):
+    with django_assert_max_num_queries(13):
         assert f"{rows} 行都看得懂" in body(worker.get(staged))

@@ -23,10 +23,11 @@ from mulin.core.jobs.work import Work
 from mulin.core.places.models import Place
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
-from mulin.project.imports import history, returned, staging, undoing
-from mulin.project.imports.lists import KINDS, Kind, bring_in, located
+from mulin.project.imports import history, memory, returned, staging, undoing
+from mulin.project.imports.lists import KINDS, Kind, ask_questions, bring_in, located
 from mulin.project.imports.models import Import
-from mulin.project.spreadsheet import Sheet, read
+from mulin.project.imports.questions import Draft
+from mulin.project.spreadsheet import read
 
 KIND, UNDO = "import.list", "import.undo"
 BEAT = 1000  # rows checked between two signs of life
@@ -44,10 +45,15 @@ def run(work: Work) -> None:
         kind = located(kind, staged.coordinates)
         sheet = returned.without_reasons(read(staged.data, sheet=staged.sheet, longest=kind.longest))
         community = Place.objects.filter(path=work.facts["whose"]).first() if work.facts["whose"] else None
+        columns = work.facts["columns"]
+        draft = ask_questions(kind, sheet, columns, by=by, community=community, given=staged.answers)
+        if draft.open_questions:
+            _end(work)
+            raise Refusal(_("还有问题没有回答：%(question)s") % {"question": draft.open_questions[0].text})
         if "source" not in work.cursor:
-            _check(work, kind, sheet, by, community)
-            _begin(work, staged, by)
-        _write(work, kind, sheet, by, community)
+            _check(work, kind, draft)
+            _begin(work, staged, by, memory.recall(kind.code, sheet.head, by).updated(sheet.head, columns, draft))
+        _write(work, kind, draft)
     _end(work)
     if not staging.problems_of(upload):
         staging.drop(upload)
@@ -61,7 +67,7 @@ def _asker(work: Work, kind: Kind) -> Viewer:
     return by
 
 
-def _check(work: Work, kind: Kind, sheet: Sheet, by: Viewer, community: Place | None) -> None:
+def _check(work: Work, kind: Kind, draft: Draft) -> None:
     """The whole list before anything of it is written; what is wrong is kept beside the upload."""
 
     def alive(done: int, _of: int) -> None:
@@ -71,17 +77,16 @@ def _check(work: Work, kind: Kind, sheet: Sheet, by: Viewer, community: Place | 
 
     with work.step(size=0):
         pass
-    problems = []
+    sheet, problems = draft.sheet, []
     if kind.batch and not kind.partly:  # the others are checked when they are written
-        problems = (
-            kind.make(by=by, now=work.now(), community=community).check(sheet, work.facts["columns"], alive).problems
-        )
+        job = kind.make(by=draft.by, now=work.now(), community=draft.community)
+        problems = job.check(sheet, draft.mapped, alive).problems
     staging.set_problems(work.facts["upload"], problems)
     if sheet.lines and len({one.line for one in problems}) == len(sheet.lines):
         raise Refusal(_("每一行都要改，什么都还没有存。"))
 
 
-def _begin(work: Work, staged: staging.Staged, by: Viewer) -> None:
+def _begin(work: Work, staged: staging.Staged, by: Viewer, choices: memory.Memory) -> None:
     """The row of this import, once."""
     with work.step(done=0, size=work.facts["rows"]) as step:
         if Import.objects.filter(upload=staged.uuid).exists():
@@ -94,6 +99,7 @@ def _begin(work: Work, staged: staging.Staged, by: Viewer) -> None:
             upload=UUID(staged.uuid),
             by=by,
             now=work.now(),
+            memory=choices,
         )
         step.cursor["source"] = source.pk
 
@@ -104,8 +110,9 @@ def _end(work: Work) -> None:
         history.finish(source)
 
 
-def _write(work: Work, kind: Kind, sheet: Sheet, by: Viewer, community: Place | None) -> None:
+def _write(work: Work, kind: Kind, draft: Draft) -> None:
     """Row after row, without those that were found wrong; what fits no more since is left out and told too."""
+    sheet = draft.sheet
     rows, upload = len(sheet.lines), work.facts["upload"]
     size, source = kind.batch or rows, Import.objects.get(pk=work.cursor["source"])
     known = staging.problems_of(upload)
@@ -118,10 +125,10 @@ def _write(work: Work, kind: Kind, sheet: Sheet, by: Viewer, community: Place | 
             plan = bring_in(
                 kind,
                 part,
-                work.facts["columns"],
-                by=by,
+                draft.mapped,
+                by=draft.by,
                 now=work.now(),
-                community=community,
+                community=draft.community,
                 leave_out=True,
                 whole=sheet,
                 wrong=[one for one in known if one.line in here],

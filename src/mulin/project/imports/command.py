@@ -15,6 +15,7 @@ from mulin.project.ready import prepare
 from mulin.project.spreadsheet import BadTable
 
 if TYPE_CHECKING:
+    from mulin.project.imports.memory import Memory
     from mulin.project.imports.models import Import
     from mulin.project.imports.plan import Plan, Problem
     from mulin.project.imports.returned import File
@@ -30,6 +31,7 @@ def add_parser(commands: Any) -> None:
         one.add_argument("file", type=Path)
         one.add_argument("--community", default="", metavar="CODE", help="whose they are when the list does not say")
         one.add_argument("--map", action="append", default=[], metavar="WHAT=COLUMN", help="which column holds what")
+        add_answer_options(one)
         one.add_argument(
             "--sheet", default="", metavar="NAME", help="which sheet of a workbook; needed when several hold a list"
         )
@@ -47,6 +49,16 @@ def add_parser(commands: Any) -> None:
     back: argparse.ArgumentParser = commands.add_parser("undo", help="take back what a list brought in")
     back.add_argument("which", type=UUID, nargs="?", help="its number; without it the last ones are listed")
     back.set_defaults(run=undo)
+
+
+def add_answer_options(parser: argparse.ArgumentParser) -> None:
+    """Add the options for the questions about a list."""
+    parser.add_argument(
+        "--answer", action="append", default=[], metavar="KEY=VALUE", help="answer a question that the command printed"
+    )
+    parser.add_argument(
+        "--afresh", action="store_true", help="ignore the columns and answers of the last list with these headings"
+    )
 
 
 def _bar(done: int, of: int) -> None:
@@ -70,10 +82,13 @@ def run(args: argparse.Namespace) -> int:
         return 2
 
 
-def _mapped(args: argparse.Namespace, fields: Any, head: tuple[str, ...]) -> dict[str, int]:
-    from mulin.project.imports.fields import doubted, guess  # noqa: PLC0415
+def _mapped(args: argparse.Namespace, fields: Any, head: tuple[str, ...], last: Memory) -> dict[str, int]:
+    from mulin.project.imports.fields import doubted  # noqa: PLC0415
 
-    mapped = guess(fields, head)
+    mapped = last.choose_columns(fields, head)
+    if last.columns:
+        chosen = "，".join(f"{what}={'不读' if index is None else head[index]}" for what, index in last.columns.items())
+        sys.stdout.write(f"照上次导入同样列名的表时选的：{chosen}。不照上次的，请加 --afresh。\n")
     known = {one.code for one in fields}
     for part in args.map:
         what, _equals, column = part.partition("=")
@@ -83,7 +98,7 @@ def _mapped(args: argparse.Namespace, fields: Any, head: tuple[str, ...]) -> dic
             raise BadTable(f"没有叫“{column}”的列。文件里有：{'、'.join(filter(None, head))}")
         mapped[what] = head.index(column)
     for what, columns in doubted(fields, head).items():
-        if what not in mapped:
+        if what not in mapped and what not in last.columns:
             raise BadTable(f"有几列都可能是“{what}”：{'、'.join(columns)}。请用 --map '{what}={columns[0]}' 指明。")
     return mapped
 
@@ -106,9 +121,9 @@ def _run(args: argparse.Namespace) -> int:
 
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.queries import communities  # noqa: PLC0415
-    from mulin.project.imports import history, returned  # noqa: PLC0415
+    from mulin.project.imports import console, history, memory, returned  # noqa: PLC0415
     from mulin.project.imports.fields import unused  # noqa: PLC0415
-    from mulin.project.imports.lists import KINDS, bring_in  # noqa: PLC0415
+    from mulin.project.imports.lists import KINDS, ask_questions, bring_in  # noqa: PLC0415
     from mulin.project.imports.plan import missing  # noqa: PLC0415
     from mulin.project.spreadsheet import ALL_BYTES, ALL_ROWS, read  # noqa: PLC0415
 
@@ -118,21 +133,37 @@ def _run(args: argparse.Namespace) -> int:
     if args.community and community is None:
         raise BadTable(f"没有代号是 {args.community} 的社区（村）。")
     data = args.file.read_bytes()
-    sheet = returned.without_reasons(read(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES))
+    original = returned.without_reasons(read(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES))
     kind, now = KINDS[args.kind], timezone.now()
-    mapped = _mapped(args, kind.fields, sheet.head)
+    last = memory.recall(kind.code, original.head, SYSTEM)
+    last = memory.Memory(last.headings) if args.afresh else last
+    columns, given = _mapped(args, kind.fields, original.head, last), console.parse_answers(args.answer)
+    if absent := missing(kind.fields, columns):
+        sys.stdout.writelines(f"{told}\n" for told in original.told)
+        raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
+    draft = ask_questions(kind, original, columns, by=SYSTEM, community=community, given=given, remembered=last.answers)
+    console.check_answers(draft, given)
+    sheet, mapped = draft.sheet, draft.mapped
     for told in (*sheet.told, *kind.remarks(sheet, mapped)):
         sys.stdout.write(f"{told}\n")
-    if absent := missing(kind.fields, mapped):
-        raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
     if left := unused(sheet, mapped):
         sys.stdout.write(f"没有读的列：{'、'.join(left)}\n")
+    sys.stdout.writelines(f"{line}\n" for line in console.describe_questions(draft))
+    console.require_answers(draft)
     kind = _located(args, kind, mapped, sheet.head)
     if args.dry_run:
         plan, source = kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapped, _bar), None
     else:
         with transaction.atomic():
-            source = history.begin(kind=kind.code, name=args.file.name, data=data, by=SYSTEM, now=now, sheet=args.sheet)
+            source = history.begin(
+                kind=kind.code,
+                name=args.file.name,
+                data=data,
+                by=SYSTEM,
+                now=now,
+                sheet=args.sheet,
+                memory=last.updated(original.head, columns, draft),
+            )
             plan = bring_in(
                 kind,
                 sheet,
@@ -149,7 +180,7 @@ def _run(args: argparse.Namespace) -> int:
                 source = None
             else:
                 history.finish(source)
-    return _say(args, plan, source, partial(_write_errors, args, plan, partial(returned.build, data, sheet)))
+    return _say(args, plan, source, partial(_write_errors, args, plan, partial(returned.build, data, original)))
 
 
 def _say(args: argparse.Namespace, plan: Plan, source: Import | None, write_errors: Callable[[], None]) -> int:

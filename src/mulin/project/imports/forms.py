@@ -1,14 +1,16 @@
-"""Choosing a file, and saying which column holds what."""
+"""Choosing a file, saying which column holds what, and answering questions about the list."""
 
 from __future__ import annotations
 
 from typing import Any
 
 from django import forms
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.places.models import Place
-from mulin.project.imports.fields import Field, guess
+from mulin.project.imports.fields import Field, Mapped
+from mulin.project.imports.questions import Draft, Origin
 
 
 class UploadForm(forms.Form):
@@ -41,10 +43,9 @@ class MappingForm(forms.Form):
         )
 
     @staticmethod
-    def guessed(wanted: tuple[Field, ...], head: tuple[str, ...]) -> dict[str, str]:
-        """What the form says before anybody has chosen."""
-        found = guess(wanted, head)
-        return {one.code: str(found.get(one.code, "")) for one in wanted}
+    def data_for(wanted: tuple[Field, ...], mapped: Mapped) -> dict[str, str]:
+        """The form's data for these columns."""
+        return {one.code: str(mapped.get(one.code, "")) for one in wanted}
 
     def clean(self) -> dict[str, Any]:
         """No column serves two fields."""
@@ -62,7 +63,27 @@ class MappingForm(forms.Form):
         """The chosen columns by field."""
         return {code: int(value) for code, value in self.cleaned_data.items() if code != "whose" and value}
 
+    def as_query(self) -> dict[str, str]:
+        """The query of the preview with these columns."""
+        return {"mapped": "1", **{name: self.data[name] for name in self.fields if self.data.get(name)}}
+
     def community(self) -> Place | None:
         """Whose the rows are that do not say."""
         place: Place | None = self.cleaned_data.get("whose")
         return place
+
+
+class QuestionsForm(forms.Form):
+    """The questions about a list, with the answers that are known. A default is not ticked: somebody has to choose."""
+
+    def __init__(self, draft: Draft) -> None:
+        super().__init__()
+        for question, answer, origin in draft.asked.values():
+            remembered = gettext("这是您上次导入同样列名的表时选的，可以改。") if origin is Origin.REMEMBERED else ""
+            self.fields[question.field_name] = forms.ChoiceField(
+                label=question.text,
+                choices=question.choices,
+                initial=None if origin is Origin.DEFAULT else answer,
+                help_text=f"{question.evidence} {remembered}".strip(),
+                widget=forms.RadioSelect,
+            )

@@ -14,6 +14,7 @@ from django.db.models import F
 
 from mulin.core.gate import Viewer
 from mulin.project.imports.journal import Journal, Wrote
+from mulin.project.imports.memory import Memory
 from mulin.project.imports.models import Changed, Import, Made
 from mulin.project.imports.plan import Plan
 
@@ -26,11 +27,27 @@ def digest(data: bytes) -> str:
 
 
 def begin(
-    *, kind: str, name: str, data: bytes, by: Viewer, now: datetime, sheet: str = "", upload: UUID | None = None
+    *,
+    kind: str,
+    name: str,
+    data: bytes,
+    by: Viewer,
+    now: datetime,
+    sheet: str = "",
+    upload: UUID | None = None,
+    memory: Memory | None = None,
 ) -> Import:
     """A new import, of which nothing is written yet."""
     return Import.objects.create(
-        kind=kind, name=name[:120], sheet=sheet[:120], sha256=digest(data), by=by.ref, at=now, upload=upload
+        kind=kind,
+        name=name[:120],
+        sheet=sheet[:120],
+        sha256=digest(data),
+        by=by.ref,
+        at=now,
+        upload=upload,
+        headings=memory.headings if memory else "",
+        choices=memory.as_json() if memory else "",
     )
 
 

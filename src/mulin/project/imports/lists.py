@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
@@ -44,6 +44,7 @@ from mulin.project.imports.models import Import
 from mulin.project.imports.people import PeopleImport
 from mulin.project.imports.places import PlacesImport
 from mulin.project.imports.plan import Plan, Problem, Progress, missing
+from mulin.project.imports.questions import Draft, Step
 from mulin.project.imports.units import UnitsImport
 from mulin.project.imports.voices import VoicesImport, remarks
 from mulin.project.spreadsheet import LONGEST_CELL, MOST_BYTES, Sheet
@@ -69,6 +70,7 @@ class Kind:
     `partly`: a row that is wrong stays out and the others come in; else one mistake keeps the whole list out. `longest`
     is how much a cell may hold before the file is refused. `remarks` says what has to be said about a whole list.
     `points`: rows may say where something stands, so it has to be asked which map the numbers come from.
+    `steps` ask the questions about a whole list (`questions.py`).
     """
 
     code: str
@@ -81,6 +83,7 @@ class Kind:
     longest: int = LONGEST_CELL
     remarks: Callable[[Sheet, Mapped], list[str]] = lambda _sheet, _mapped: []
     points: bool = False
+    steps: tuple[Step, ...] = ()
 
 
 KINDS = {
@@ -128,6 +131,22 @@ def meant(kind: Kind, head: tuple[str, ...]) -> Kind | None:
     return best if fit(best) > max(fit(kind), len(found[kind.code])) else None
 
 
+def ask_questions(
+    kind: Kind,
+    sheet: Sheet,
+    mapped: Mapped,
+    *,
+    by: Viewer,
+    community: Place | None = None,
+    given: Mapping[str, str] | None = None,
+    remembered: Mapping[str, str] | None = None,
+) -> Draft:
+    """Ask the kind's questions about a whole list. The draft's `sheet` and `mapped` are then checked and written."""
+    draft = Draft(sheet, kind.fields, mapped, by=by, community=community, given=given, remembered=remembered)
+    draft.run(kind.steps)
+    return draft
+
+
 def bring_in(
     kind: Kind,
     sheet: Sheet,
@@ -146,7 +165,13 @@ def bring_in(
 
     With `leave_out` what is wrong stays out and the rest is written; `wrong` is what is known to be wrong already. What
     was written is kept with `source`, so that it can be undone. When `sheet` is a part of a list, `whole` is all of it.
+    A sheet that has not been through `ask_questions` is read with the preselected and default answers.
     """
+    if sheet.answers is None:
+        draft = ask_questions(kind, sheet, mapped, by=by, community=community)
+        if draft.open_questions:
+            return Plan(rows=len(sheet.lines), questions=draft.open_questions)
+        sheet, mapped = draft.sheet, draft.mapped
     with seldom_collecting(), transaction.atomic():
         list(Place.objects.select_for_update(no_key=True).filter(kind=PlaceKind.STREET))
         job = kind.make(by=by, now=now, community=community)

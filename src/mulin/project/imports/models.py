@@ -12,6 +12,7 @@ class Import(models.Model):
     """A list that came in: who brought it, what became of its rows, and whether it was undone.
 
     `place_path` lies above everything it wrote. `upload` names the file while its returned rows can be fetched.
+    `headings` is a digest of the column heads, `choices` the columns and answers chosen for them (`memory.py`).
     """
 
     class State(models.TextChoices):
@@ -40,6 +41,8 @@ class Import(models.Model):
     state = models.CharField(max_length=10, choices=State.choices, default=State.WRITING)
     undone_by = models.CharField(max_length=60, blank=True)
     undone_at = models.DateTimeField(null=True, blank=True)
+    headings = models.CharField(max_length=64, blank=True)
+    choices = models.TextField(blank=True)
 
     def __str__(self) -> str:
         return self.name or self.kind

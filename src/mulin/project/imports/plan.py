@@ -19,6 +19,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
 from mulin.project.imports.fields import Field, Mapped
+from mulin.project.imports.questions import Question
 from mulin.project.spreadsheet import BROKEN, Sheet
 
 FIRST_CHANGES = 20
@@ -91,7 +92,7 @@ class Plan:
     """The outcome of checking a whole list: what is wrong with it, and what the good rows would do.
 
     `changes` are the first twenty values that would be other ones, `altered` says how many there are in all.
-    `notes` are sentences about the list as a whole.
+    `notes` are sentences about the list as a whole. `questions` are open ones, because of which nothing was checked.
     """
 
     rows: int = 0
@@ -102,6 +103,7 @@ class Plan:
     changes: list[Change] = field(default_factory=list)
     altered: int = 0
     notes: list[str] = field(default_factory=list)
+    questions: list[Question] = field(default_factory=list)
 
     @property
     def good(self) -> int:
@@ -142,6 +144,7 @@ def walk(sheet: Sheet, fields: tuple[Field, ...], mapped: Mapped, take: Read, pr
         plan.rows += 1
         cells = {one.code: one.cell(line.cells[mapped[one.code]]) for one in present}
         row = Row({code: cell.text for code, cell in cells.items()}, line.number)
+        row.texts.update(sheet.texts.get(line.number, ()))
         for one in present:
             if cells[one.code].fault:
                 row.faults[one.code] = cells[one.code].fault
@@ -153,6 +156,7 @@ def walk(sheet: Sheet, fields: tuple[Field, ...], mapped: Mapped, take: Read, pr
                 row.faults[one.code] = _("有的字坏了，看不出是什么，请照原件补上。")
             elif one.required and not row.texts[one.code]:
                 row.faults[one.code] = _("不能空着。")
+        row.faults.update(sheet.faults.get(line.number, ()))
         outcome = row.read("", "", take, row)
         if row.faults:
             wrong = sorted(row.faults.items(), key=lambda fault: order.index(fault[0]) if fault[0] else -1)

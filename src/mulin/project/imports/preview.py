@@ -4,16 +4,19 @@ from __future__ import annotations
 
 import secrets
 from dataclasses import replace
+from functools import partial
 from typing import Any
 from urllib.parse import urlencode
 from uuid import UUID
 
+from django.contrib import messages
 from django.core.paginator import Paginator
 from django.db import transaction
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.facilities import VERB
 from mulin.core import jobs
@@ -23,15 +26,16 @@ from mulin.core.places.queries import communities
 from mulin.core.places.walking import ground
 from mulin.core.records import idempotency
 from mulin.core.submit import press, status
-from mulin.project.imports import history, returned, staging
+from mulin.project.imports import history, memory, returned, staging
 from mulin.project.imports.background import KIND
 from mulin.project.imports.fields import Mapped, doubted, unused
-from mulin.project.imports.forms import MappingForm
-from mulin.project.imports.lists import KINDS, Kind, bring_in, located, meant
+from mulin.project.imports.forms import MappingForm, QuestionsForm
+from mulin.project.imports.lists import KINDS, Kind, ask_questions, bring_in, located, meant
 from mulin.project.imports.models import Import
 from mulin.project.imports.past import one
 from mulin.project.imports.plan import Plan
 from mulin.project.imports.points import first_point, named
+from mulin.project.imports.questions import Draft, Origin
 from mulin.project.imports.views import mine
 from mulin.project.spreadsheet import Sheet, WhichSheet, read
 
@@ -56,16 +60,31 @@ def staged(request: Request, uuid: UUID) -> HttpResponse:
     if kind.points and not upload.coordinates and (told := named(sheet.head)):
         upload, kind = replace(upload, coordinates=told), located(kind, told)
         staging.note(upload)
-    form = _mapping(request, kind, sheet)
-    if request.method == "POST" and form.is_valid():
-        if len(sheet.lines) > QUICK or kind.partly:
-            return _ask(request, upload, form, len(sheet.lines))
-        plan, source = _write(request, upload, kind, sheet, form)
-        if source is not None:
-            return redirect("imports:one", source.uuid)
-    else:
-        plan = _looked_at(request, kind, sheet, form) if form.is_valid() else None
-    context = {"upload": upload, "kind": kind, "form": form, "plan": plan, **_shown(request, upload, kind, sheet, form)}
+    return _preview(request, upload, kind, sheet)
+
+
+def _preview(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet) -> HttpResponse:
+    """Show the list as it is read, or store it when the posted form leaves no question open."""
+    last = memory.recall(kind.code, sheet.head, request.viewer)
+    form = _mapping(request, kind, sheet, last)
+    draft = _answer_questions(request, upload, sheet, form, last) if form.is_valid() else None
+    plan = None
+    if draft and request.method == "POST":
+        if _wants_another_look(request, draft):
+            return redirect(f"{request.path}?{urlencode(form.as_query())}")
+        if not draft.open_questions:
+            if len(draft.sheet.lines) > QUICK or kind.partly:
+                return _ask(request, upload, form, draft)
+            plan, source = _write(request, upload, kind, draft, last.updated(sheet.head, form.mapped(), draft))
+            if source is not None:
+                return redirect("imports:one", source.uuid)
+    if draft and plan is None:
+        plan = _looked_at(kind, draft)
+    context = {"upload": upload, "kind": kind, "form": form, "plan": plan, "draft": draft}
+    context |= _shown(request, upload, kind, draft.sheet if draft else sheet, draft.mapped if draft else {})
+    context["questions"] = QuestionsForm(draft) if draft else None
+    context["doubts"] = [] if form.chosen else _doubts(kind, sheet, last)
+    context["remembered"] = not form.chosen and bool(last.columns)
     context |= _problems(request, plan.problems if plan else staging.problems_of(upload.uuid))
     return render(request, "imports/staged.html", context, status=status(request))
 
@@ -80,24 +99,63 @@ def _said(request: Request, upload: staging.Staged) -> HttpResponse:
     return redirect("imports:staged", upload.uuid)
 
 
-def _mapping(request: Request, kind: Kind, sheet: Sheet) -> MappingForm:
+def _answer_questions(
+    request: Request, upload: staging.Staged, sheet: Sheet, form: MappingForm, last: memory.Memory
+) -> Draft:
+    """Ask the list's questions; posted answers are kept with the upload."""
+    ask = partial(
+        ask_questions,
+        KINDS[upload.kind],
+        sheet,
+        form.mapped(),
+        by=request.viewer,
+        community=form.community(),
+        remembered=last.answers,
+    )
+    given = upload.answers
+    draft = ask(given=given)
+    while True:  # an answer may bring up another question, which the same form may answer
+        questions = [one.question for one in draft.asked.values()]
+        posted = {
+            one.key: value for one in questions if (value := one.find_choice(request.POST.get(one.field_name, "")))
+        }
+        if posted.items() <= given.items():
+            return draft
+        given = given | posted
+        staging.note(replace(upload, answers=given))
+        draft = ask(given=given)
+
+
+def _wants_another_look(request: Request, draft: Draft) -> bool:
+    """Whether the page is shown again: what is stored must be what the user has seen and confirmed."""
+    pressed = request.POST.get("do", "")
+    if pressed == "store" and any(one.origin is Origin.DEFAULT for one in draft.asked.values()):
+        messages.warning(request, _("还有问题没有回答，什么都还没有存。"))
+    elif pressed == "store" and request.POST.get("shown") != draft.fingerprint:
+        messages.warning(request, _("回答改了，什么都还没有存。请看一遍现在读成了什么，再存。"))
+    else:
+        return pressed == "check"
+    return True
+
+
+def _mapping(request: Request, kind: Kind, sheet: Sheet, last: memory.Memory) -> MappingForm:
     own = communities().filter(request.viewer.scope(kind.verb, "path"))
     given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
     if given is None:
         codes = list(own.values_list("code", flat=True)[:2])
-        given = {**MappingForm.guessed(kind.fields, sheet.head), "whose": codes[0] if len(codes) == 1 else ""}
+        given = MappingForm.data_for(kind.fields, last.choose_columns(kind.fields, sheet.head))
+        given["whose"] = codes[0] if len(codes) == 1 else ""
     return MappingForm(given, wanted=kind.fields, head=sheet.head, communities=own)
 
 
-def _looked_at(request: Request, kind: Kind, sheet: Sheet, form: MappingForm) -> Plan:
+def _looked_at(kind: Kind, draft: Draft) -> Plan:
     """What the list would do; of a long one, the first rows."""
-    job = kind.make(by=request.viewer, now=timezone.now(), community=form.community())
-    return job.check(sheet.part(0, QUICK) if len(sheet.lines) > QUICK else sheet, form.mapped())
+    job = kind.make(by=draft.by, now=timezone.now(), community=draft.community)
+    return job.check(draft.sheet.part(0, QUICK), draft.mapped)
 
 
-def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, form: MappingForm) -> dict[str, Any]:
+def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, mapped: Mapped) -> dict[str, Any]:
     """What was understood, for the page."""
-    mapped = form.mapped() if form.is_valid() else {}
     columns = [(one, mapped[one.code]) for one in kind.fields if one.code in mapped]
     other = meant(kind, sheet.head)
     return {
@@ -114,7 +172,6 @@ def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, f
             (line.number, [line.cells[index].text for _one, index in columns]) for line in sheet.lines[:FIRST_ROWS]
         ],
         "unused": unused(sheet, mapped),
-        "doubts": [] if form.chosen else _doubts(kind, sheet),
         "maps": _maps(request, sheet, mapped) if kind.points else [],
     }
 
@@ -129,10 +186,12 @@ def _maps(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[Coordina
     ]
 
 
-def _doubts(kind: Kind, sheet: Sheet) -> list[tuple[Any, tuple[str, ...]]]:
+def _doubts(kind: Kind, sheet: Sheet, last: memory.Memory) -> list[tuple[Any, tuple[str, ...]]]:
     """Fields that several columns could hold."""
     labels = {one.code: one.label for one in kind.fields}
-    return [(labels[code], names) for code, names in doubted(kind.fields, sheet.head).items()]
+    return [
+        (labels[code], names) for code, names in doubted(kind.fields, sheet.head).items() if code not in last.columns
+    ]
 
 
 def _problems(request: Request, problems: list[Any]) -> dict[str, Any]:
@@ -141,7 +200,7 @@ def _problems(request: Request, problems: list[Any]) -> dict[str, Any]:
 
 
 def _write(
-    request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, form: MappingForm
+    request: Request, upload: staging.Staged, kind: Kind, draft: Draft, choices: memory.Memory
 ) -> tuple[Plan | None, Import | None]:
     """Check again and write the good rows, once; no import when there are none, or something changed under it."""
     by, now, key = request.viewer, timezone.now(), f"import:{upload.uuid}"
@@ -158,9 +217,17 @@ def _write(
                 upload=UUID(upload.uuid),
                 by=by,
                 now=now,
+                memory=choices,
             )
             plan = bring_in(
-                kind, sheet, form.mapped(), by=by, now=now, community=form.community(), leave_out=True, source=source
+                kind,
+                draft.sheet,
+                draft.mapped,
+                by=by,
+                now=now,
+                community=draft.community,
+                leave_out=True,
+                source=source,
             )
             if plan.rows == len({one.line for one in plan.problems}):
                 transaction.set_rollback(True)
@@ -175,10 +242,11 @@ def _write(
     return None, None
 
 
-def _ask(request: Request, upload: staging.Staged, form: MappingForm, rows: int) -> HttpResponse:
+def _ask(request: Request, upload: staging.Staged, form: MappingForm, draft: Draft) -> HttpResponse:
     """Have a long list brought in in the background; the same press of the button twice is one job."""
     now, place = timezone.now(), form.community()
     pressed = "".join(sign for sign in request.POST.get("key", "")[:32] if sign.isascii() and sign.isalnum())
+    staging.note(replace(upload, answers=draft.answers))  # a job's facts may hold no words
     with transaction.atomic():
         job = jobs.ask(
             KIND,
@@ -188,7 +256,7 @@ def _ask(request: Request, upload: staging.Staged, form: MappingForm, rows: int)
             facts={
                 "upload": upload.uuid,
                 "list": upload.kind,
-                "rows": rows,
+                "rows": len(draft.sheet.lines),
                 "columns": form.mapped(),
                 "whose": place.path if place else "",
             },

@@ -6,7 +6,7 @@ import json
 import os
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import asdict, astuple, dataclass
+from dataclasses import asdict, astuple, dataclass, field
 from datetime import datetime, timedelta
 from pathlib import Path
 from uuid import UUID, uuid4
@@ -29,6 +29,7 @@ class Staged:
     at: str
     sheet: str = ""
     coordinates: str = ""
+    answers: dict[str, str] = field(default_factory=dict)
 
     @property
     def path(self) -> Path:
@@ -62,7 +63,7 @@ def keep(data: bytes, *, kind: str, owner: str, name: str, now: datetime) -> Sta
 
 
 def note(staged: Staged) -> None:
-    """Write down what is known of an upload, anew when somebody said which kind, sheet or map is meant."""
+    """Write down what is known of an upload, anew when somebody said what is meant or answered a question."""
     _write(folder() / f"{staged.uuid}.json", json.dumps(asdict(staged), ensure_ascii=False).encode())
 
 

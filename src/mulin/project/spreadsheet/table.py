@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 
@@ -46,6 +47,9 @@ class Sheet:
 
     `divided`: headings such as 第三组 stood between the rows. `totals`: the lines of totals that were left out.
     `partial`: these are only some rows of a list. `title`: what stands above the lowest row of heads.
+
+    `answers` is None until the import's questions were asked (`imports/questions.py`). `texts` and `faults` are what
+    follows from the answers, by line and field.
     """
 
     head: tuple[str, ...]
@@ -55,6 +59,9 @@ class Sheet:
     totals: tuple[Line, ...] = ()
     partial: bool = False
     title: str = ""
+    answers: Mapping[str, str] | None = None
+    texts: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
+    faults: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
 
     def part(self, start: int, end: int) -> Sheet:
         """Some of its rows, as a list of their own."""

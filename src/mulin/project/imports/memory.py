@@ -1,0 +1,54 @@
+"""Remembering a user's column choices and answers for her next list with the same headings.
+
+They are stored with the import, so undoing it forgets them, and they are deleted with it.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from dataclasses import dataclass, field
+
+from mulin.core.gate import Viewer
+from mulin.project.imports.fields import Field, Mapped, doubted, guess
+from mulin.project.imports.models import Import
+from mulin.project.imports.questions import Draft, Origin
+
+
+@dataclass(frozen=True)
+class Memory:
+    """What was chosen for lists with certain headings.
+
+    `columns` holds only the fields whose column was not the guessed one; None stands for no column. `answers` are by
+    `Question.memory_key`.
+    """
+
+    headings: str = ""
+    columns: dict[str, int | None] = field(default_factory=dict)
+    answers: dict[str, str] = field(default_factory=dict)
+
+    def choose_columns(self, fields: tuple[Field, ...], head: tuple[str, ...]) -> dict[str, int]:
+        """The guessed columns, corrected as they were last time."""
+        guessed = {code: index for code, index in guess(fields, head).items() if index not in self.columns.values()}
+        chosen = {**guessed, **self.columns}
+        return {one.code: index for one in fields if (index := chosen.get(one.code)) is not None}
+
+    def updated(self, head: tuple[str, ...], mapped: Mapped, draft: Draft) -> Memory:
+        """The memory after an import with these columns and answers."""
+        guessed, unsure = guess(draft.fields, head), doubted(draft.fields, head)
+        codes = [one.code for one in draft.fields]
+        columns = {code: mapped.get(code) for code in codes if code in unsure or mapped.get(code) != guessed.get(code)}
+        given = [one for one in draft.asked.values() if one.origin is Origin.GIVEN and one.question.remember]
+        return Memory(self.headings, columns, self.answers | {one.question.memory_key: one.answer for one in given})
+
+    def as_json(self) -> str:
+        """The value of `Import.choices`."""
+        return json.dumps({"columns": self.columns, "answers": self.answers}, ensure_ascii=False)
+
+
+def recall(kind: str, head: tuple[str, ...], by: Viewer) -> Memory:
+    """What this user chose in her last import with these headings that was not undone."""
+    headings = hashlib.sha256("\0".join(head).encode()).hexdigest()
+    imports = Import.objects.filter(kind=kind, by=by.ref, headings=headings, state=Import.State.DONE)
+    choices = imports.order_by("-at", "-pk").values_list("choices", flat=True).first()
+    return Memory(headings, **json.loads(choices or "{}"))

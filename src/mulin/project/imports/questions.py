@@ -1,0 +1,191 @@
+"""Questions that an import asks where it would otherwise have to guess.
+
+A kind of list names its steps in `Kind.steps` (`lists.py`). Each step gets the `Draft` of the whole list before any row
+is checked, asks what it needs to know, and applies the answers::
+
+    def ask_about_withdrawn(draft: Draft) -> None:
+        lines = [line.number for line in draft.sheet.lines if draft.text(line, "state") == "已注销"]
+        if lines:
+            choices = (("keep", _("照常导入")), ("skip", _("不导入")))
+            if draft.ask(Question("state:已注销", _("写着“已注销”的行怎么办？"), choices)) == "skip":
+                draft.leave_out(lines)
+
+Nothing else is needed. The preview shows the questions in its form, `mulin import` prints each with its
+`--answer KEY=VALUE`, and the background job gets the answers. While a question is open nothing is stored.
+
+Steps run again for every preview and whenever a job resumes, so they must not write, and the same list must give the
+same keys. A step may replace `draft.sheet` and change `draft.mapped`; to pass an answer on to the check of a row, use
+`draft.set_text`, or read `sheet.answers` there.
+
+An answer comes from the first of: the user, the last list with the same headings (`memory.py`), `preselected`,
+`default`. An earlier answer counts only if `preselected` and `evidence` are what they were then, so it never overrides
+new evidence.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from mulin.core.gate import Viewer
+    from mulin.core.places.models import Place
+    from mulin.project.imports.fields import Field, Mapped
+    from mulin.project.spreadsheet import Line, Sheet
+
+
+def _digest(*parts: str) -> str:
+    return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:16]
+
+
+@dataclass(frozen=True)
+class Question:
+    """One question about a list.
+
+    Attributes
+    ----------
+    key
+        The same in every language, and for every file with these headings: `unit:原值`. Users type it in `--answer`.
+    text
+        The question, with its cause. Counts and line numbers belong here and not in `evidence`.
+    choices
+        Pairs of a value and its label. Values are remembered, so they must hold no personal data.
+    preselected, evidence
+        The answer that the file clearly gives, and a sentence that says where. Evidence may also stand alone, as a
+        hint or a conflict.
+    default
+        What the command assumes, so that files which needed no option keep working. The page asks all the same.
+    remember
+        False where the answer holds for this file only, such as confirming a wrong total.
+    """
+
+    key: str
+    text: str
+    choices: tuple[tuple[str, str], ...]
+    preselected: str = ""
+    evidence: str = ""
+    default: str = ""
+    remember: bool = True
+
+    @property
+    def field_name(self) -> str:
+        """The name of its form field."""
+        return f"answer_{_digest(self.key)}"
+
+    @property
+    def memory_key(self) -> str:
+        """What its answer is remembered under; a digest, because keys and evidence quote cells."""
+        return _digest(self.key, self.preselected, self.evidence)
+
+    def find_choice(self, text: str) -> str:
+        """The value of the choice with that value or label; empty if there is none."""
+        return next((value for value, label in self.choices if text in {value, label}), "")
+
+
+class Origin(StrEnum):
+    """Where an answer comes from."""
+
+    GIVEN = "given"
+    REMEMBERED = "remembered"
+    PRESELECTED = "preselected"
+    DEFAULT = "default"
+    NONE = "none"
+
+
+class Asked(NamedTuple):
+    """A question and its answer, which is empty while the question is open."""
+
+    question: Question
+    answer: str
+    origin: Origin
+
+    @property
+    def label(self) -> str:
+        """The answer as people read it."""
+        return dict(self.question.choices).get(self.answer, "")
+
+
+class Draft:
+    """A whole list and its columns, while the questions about it are asked and their answers applied."""
+
+    def __init__(
+        self,
+        sheet: Sheet,
+        fields: tuple[Field, ...],
+        mapped: Mapped,
+        *,
+        by: Viewer,
+        community: Place | None = None,
+        given: Mapping[str, str] | None = None,
+        remembered: Mapping[str, str] | None = None,
+    ) -> None:
+        self.sheet, self.fields, self.mapped = sheet, fields, dict(mapped)
+        self.by, self.community = by, community
+        self.asked: dict[str, Asked] = {}
+        self._given, self._remembered = given or {}, remembered or {}
+        self._texts: dict[int, dict[str, str]] = defaultdict(dict)
+        self._faults: dict[int, dict[str, str]] = defaultdict(dict)
+
+    def ask(self, question: Question) -> str:
+        """The value of the chosen answer; empty while the question is open."""
+        candidates = (
+            (Origin.GIVEN, self._given.get(question.key, "")),
+            (Origin.REMEMBERED, self._remembered.get(question.memory_key, "") if question.remember else ""),
+            (Origin.PRESELECTED, question.preselected),
+            (Origin.DEFAULT, question.default),
+        )
+        valid = ((origin, value) for origin, text in candidates if (value := question.find_choice(text)))
+        origin, answer = next(valid, (Origin.NONE, ""))
+        if origin is Origin.REMEMBERED and answer == question.preselected:
+            origin = Origin.PRESELECTED
+        self.asked[question.key] = Asked(question, answer, origin)
+        return answer
+
+    def text(self, line: Line, code: str) -> str:
+        """The text of a field in a row; empty if the list has no such column."""
+        return line.cells[self.mapped[code]].text if code in self.mapped else ""
+
+    def tell(self, sentence: str) -> None:
+        """Add a sentence to what the preview and the command say about the list."""
+        self.sheet = replace(self.sheet, told=(*self.sheet.told, sentence))
+
+    def leave_out(self, lines: Iterable[int]) -> None:
+        """Drop rows, by line number. They are neither stored nor returned."""
+        dropped = set(lines)
+        self.sheet = replace(self.sheet, lines=tuple(line for line in self.sheet.lines if line.number not in dropped))
+
+    def send_back(self, line: int, code: str, why: str) -> None:
+        """Make a field of a row a mistake, so that the row is returned with this reason."""
+        self._faults[line].setdefault(code, why)
+
+    def set_text(self, line: int, code: str, text: str) -> None:
+        """Make `row.text(code)` give this text when the row is checked; `code` need not be a field."""
+        self._texts[line][code] = text
+
+    def run(self, steps: Iterable[Step]) -> None:
+        """Run the steps; `sheet` then carries the answers and what follows from them, also in its parts."""
+        for step in steps:
+            step(self)
+        self.sheet = replace(self.sheet, answers=self.answers, texts=dict(self._texts), faults=dict(self._faults))
+
+    @property
+    def answers(self) -> dict[str, str]:
+        """The answers by key."""
+        return {key: one.answer for key, one in self.asked.items() if one.answer}
+
+    @property
+    def open_questions(self) -> list[Question]:
+        """The questions without an answer."""
+        return [one.question for one in self.asked.values() if not one.answer]
+
+    @property
+    def fingerprint(self) -> str:
+        """A digest of the answers, to tell whether a posted form still has those that its page was made with."""
+        return _digest(*(part for pair in self.answers.items() for part in pair))
+
+
+Step = Callable[[Draft], None]
