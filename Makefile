@@ -11,7 +11,7 @@ BOTH    := --numprocesses 2  # both cores; tests/shares.py says which tests stay
 DATA    := tests/core tests/apps tests/laws tests/project tests/promises tests/trust
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
-.PHONY: help demo install wheels test postgres check soak chrome69 bench lock messages clean
+.PHONY: help demo install wheels test postgres check soak chrome69 bench coverage mutation lock messages clean
 
 help:  ## Show these lines
 	@awk -F ':.*## ' '/^[a-z0-9]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
@@ -43,11 +43,16 @@ chrome69: $(VENV)/dev  ## Open every page in Chrome 69, the engine of Qt 5.12 (L
 	CHROME69=$(VENV)/qt $(BIN)/python -m pytest tests/pages/test_chrome69.py
 bench: $(VENV)/bench  ## Every benchmark beside its peers
 	$(BIN)/mulin bench --all
+coverage: $(VENV)/quality  ## Branch coverage of each app and core package; APP=sharing shows missing lines
+	$(BIN)/python tools/branch_coverage.py $(APP)
+mutation: $(VENV)/quality  ## Faults in an app's rules and policies that no test notices: APP=sharing
+	@$(BIN)/python tools/mutation.py --app "$(APP)" --source $(SOURCE) --tests $(TESTS) --skip $(SKIP)
 lock:  ## Rewrite the lock files (maintainers; wants `pip install uv`)
 	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml -o requirements/run.lock
 	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml --group dev -c requirements/run.lock -o requirements/dev.lock
 	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml --group dev --group bench -c requirements/dev.lock -o requirements/bench.lock
 	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes --group build -c requirements/dev.lock -o requirements/build.lock
+	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes --group quality -c requirements/dev.lock -o requirements/quality.lock
 	uv pip compile --quiet --no-header --python-version 3.11 --generate-hashes --group chrome69 -o requirements/chrome69.lock
 messages: $(VENV)/dev  ## Collect and compile the interface texts (maintainers; wants gettext)
 	cd src/mulin && ../../$(BIN)/python -m django makemessages --settings mulin.project.settings -l en --no-wrap --no-location && ../../$(BIN)/python -m django compilemessages --settings mulin.project.settings -l en
@@ -69,5 +74,8 @@ $(VENV)/dev: requirements/dev.lock $(VENV)/run
 	$(PIP) -r $<
 	@touch $@
 $(VENV)/bench: requirements/bench.lock $(VENV)/dev
+	$(PIP) -r $<
+	@touch $@
+$(VENV)/quality: requirements/quality.lock $(VENV)/dev
 	$(PIP) -r $<
 	@touch $@

@@ -1,0 +1,57 @@
+"""Measure the branch coverage of the quick tests. `make coverage` calls this.
+
+Without an argument: one line for each app and each package of core. With an app: its files and their missing lines,
+measured with that app's tests alone.
+"""
+
+import json
+import subprocess
+import sys
+import tempfile
+from collections import Counter, defaultdict
+from pathlib import Path
+
+COVERAGE = [sys.executable, "-m", "coverage"]
+
+
+def run_coverage(*arguments: str) -> int:
+    return subprocess.run([*COVERAGE, *arguments], check=False).returncode  # noqa: S603
+
+
+def format_share(covered: int, total: int) -> str:
+    return f"{covered:>6}/{total:<6}{100 * covered // total if total else 100:>4}%"
+
+
+def print_packages() -> None:
+    with tempfile.TemporaryDirectory() as folder:
+        report = Path(folder, "coverage.json")
+        run_coverage("json", "--quiet", "-o", str(report))
+        files = json.loads(report.read_text(encoding="utf-8"))["files"]
+    packages: dict[str, Counter[str]] = defaultdict(Counter)
+    for file, measured in files.items():
+        package = "/".join(Path(file).parent.relative_to("src/mulin").parts[:2])
+        counts = {name: value for name, value in measured["summary"].items() if isinstance(value, int)}
+        packages[package].update(counts)
+    print(f"{'':<22}{'lines':>18}{'branches':>18}")
+    for package, count in sorted(packages.items()):
+        if count["num_statements"]:
+            lines = format_share(count["covered_lines"], count["num_statements"])
+            print(f"{package:<22}{lines}{format_share(count['covered_branches'], count['num_branches'])}")
+
+
+def main(app: str = "") -> int:
+    source = f"src/mulin/apps/{app}" if app else "src/mulin/apps,src/mulin/core"
+    tests = [f"tests/apps/{app}"] if app else []
+    if app and not Path(source).is_dir():
+        sys.exit(f"There is no app {app} in src/mulin/apps.")
+    status = run_coverage(
+        "run", "--branch", f"--source={source}", "--omit=*/migrations/*", "-m", "pytest", "-m", "not full", *tests
+    )
+    if app:
+        run_coverage("report", "--show-missing", "--skip-covered")
+    print_packages()
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))
