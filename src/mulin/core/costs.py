@@ -4,20 +4,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from decimal import Decimal
 
 from django.utils.translation import gettext as _
 
 from mulin.core import typed
 from mulin.core.refusals import Refusal, need
 
-MOST_OPTIONS, LONGEST_NAME, LARGEST = 20, 60, 10**11
-_FIGURE = r"(?:[1-9]\d{0,2}(?:,\d{3})+|[1-9]\d{0,11}|0)(?:\.\d{1,4})?"
+MOST_OPTIONS, LONGEST_NAME, LONGEST_LINE, LARGEST = 20, 60, 200, typed.LARGEST
 _CHINESE = "零一二两三四五六七八九十百千万"
-_AMOUNT = re.compile(rf"¥? ?(?:(?P<figure>{_FIGURE}) ?(?P<times>[千万]?)|(?P<words>[{_CHINESE}]+))")
-_ROUGHLY = re.compile("[一二两三四五六七八九]{2}")  # 三四千
-_THOUSANDS = re.compile(r"(?<![\d,])\d{1,3}\.\d{3}$")  # 3.000 may be 3,000
-_TIMES = {"": 100, "千": 100_000, "万": 1_000_000}
+_THOUSANDS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
 _NUMBERED = re.compile(
     r"\s*(?:(?:\d{1,2}|[一二三四五六七八九十]{1,3})(?:[、）)]|[.．](?!\d))|[（(]\d{1,2}[)）]|[①-⑳])\s*"
 )
@@ -32,25 +27,21 @@ _UNCLEAR = re.compile(  # the name ends in part of a number or a price apiece, o
 
 def _bare(text: str, unit: str) -> str:
     """Without the unit and the punctuation behind it."""
-    units = [unit] if unit else ["元整", "元", "块钱", "块", "yuan"]
-    return re.sub(rf"\s*(?:{'|'.join(map(re.escape, units))})?[\s)）。.；;，,]*$", "", text, count=1)
+    text = text.rstrip(" )）。.；;，,")
+    ending = next((one for one in ([unit] if unit else ["元整", "元", "块钱", "块", "yuan"]) if text.endswith(one)), "")
+    return text.removesuffix(ending).rstrip()
 
 
 def amount(text: str, unit: str = "") -> int:
-    """Hundredths of what was typed; without a `unit` it is yuan.
+    """Hundredths of an amount that is exact and more than nought; without a `unit` it is yuan.
 
     >>> amount("8,000元"), amount("１.２万"), amount("四千六百"), amount("35.5 平方米", "平方米")
     (800000, 1200000, 460000, 3550)
     """
-    found = _AMOUNT.fullmatch(typed.plain(_bare(text, unit)))
-    value = Decimal(0)
-    if found and found["figure"]:
-        value = Decimal(found["figure"].replace(",", "")) * _TIMES[found["times"]]
-    elif found and not _ROUGHLY.search(found["words"]) and (digits := typed.arabic(found["words"])).isdecimal():
-        value = Decimal(digits) * 100
-    if not 0 < value <= LARGEST or value % 1 or _THOUSANDS.search(_bare(text, unit)):
-        raise Refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。") % {"text": text.strip()[:40]})
-    return int(value)
+    read = typed.read_count(text, unit) if unit else typed.read_sum(text)
+    if not read.hundredths or read.rounded or (unit and _THOUSANDS.search(_bare(text, unit))):
+        raise typed.refuse(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。"), text)
+    return read.hundredths
 
 
 def unnumbered(lines: Sequence[str]) -> list[str]:
@@ -67,6 +58,8 @@ def unnumbered(lines: Sequence[str]) -> list[str]:
 
 
 def _option(line: str, words: str, unit: str) -> tuple[str, int]:
+    words = " ".join(words.split())
+    need(len(words) <= LONGEST_LINE, _("每一项的名字最多 %(n)s 个字。") % {"n": LONGEST_NAME})
     found = _COST_LAST.fullmatch(_bare(words, unit))
     name = " ".join(found[1].rstrip(_BETWEEN).split()) if found else ""
     if not found or not name or _UNCLEAR.search(name):

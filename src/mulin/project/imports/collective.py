@@ -7,7 +7,6 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable
 from copy import copy
 from datetime import date, datetime
-from decimal import Decimal
 from functools import cache
 from typing import Any
 
@@ -125,7 +124,7 @@ class AssetsImport(_OfBooks):
         cells = [line.cells[mapped["area"]].text for line in sheet.lines] if "area" in mapped else []
         units = {unit for text in set(cells) if (unit := measures.area_unit(text))}
         named = measures.area_unit(sheet.head[mapped["area"]]) if cells else None
-        self.unit: Decimal | None = named if units <= {named} else None  # beside another unit a bare figure is in doubt
+        self.unit = named if units <= {named} else None  # beside another unit a bare figure is in doubt
         plan = super().check(sheet, mapped, progress)
         self.missing = {
             books: [one for one in known.rows if one.pk not in self.seen and one.state != Asset.State.GONE]

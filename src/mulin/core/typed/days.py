@@ -1,36 +1,22 @@
-"""Reading the values people type, dictate, paste or export: a day, a moment, a year of birth, a whole number.
-
-Lists, forms, search and codes read with these functions, so that the same text means the same everywhere. A text that
-can be read in two ways is refused with a sentence that quotes it and shows how to write it.
-"""
+"""Reading a day, a moment, a year of birth and a term."""
 
 from __future__ import annotations
 
 import re
-import unicodedata
+from contextlib import suppress
 from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
 from functools import lru_cache
-from uuid import UUID
 from zoneinfo import ZoneInfo
 
-from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.refusals import Refusal
+from mulin.core.typed.numerals import arabic
+from mulin.core.typed.text import plain_value, refuse
 
 ZONE = ZoneInfo("Asia/Shanghai")
 YEARS = range(1850, 2150)  # any other year is a slip of the finger
-
-_DASHES = str.maketrans(dict.fromkeys("—–―‐‑‒−─ー", "-"))
-_INVISIBLE = re.compile("[\x00\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2064\ufe00-\ufe0f\ufeff\ud800-\udfff]")
-_QUOTES = " '\"“”‘’「」"
-_STOPS = "。.，,、；;"
-
-_DIGITS = {sign: value for value, sign in enumerate("零一二三四五六七八九")} | {"〇": 0, "○": 0, "0": 0, "两": 2}
-_TENS = {"十": 10, "百": 100, "千": 1000, "万": 10_000}
-_NUMERAL = re.compile(r"(?<!\d)[零〇○一二三四五六七八九两十百千][零〇○0一二三四五六七八九两十百千万]*+(?!\d)")
-_NO_COUNT = re.compile("[一二两三四五六七八九][零〇○0一二两三四五六七八九]")  # beside 十 or 百: 二三十, 十二零一
 
 _WEEKDAY = re.compile(r"[( ]*(?:星期|礼拜|周)([一二三四五六日天])[) ]*")
 _DAYS = (
@@ -68,51 +54,8 @@ _CLOCKS = tuple(
 )
 _YEAR = re.compile(r"(?P<year>\d{4})(?: ?年| ?[-./年] ?(?:0?[1-9]|1[0-2]) ?月?|(?:0[1-9]|1[0-2]))?")
 _COUNTED_YEAR = re.compile(r"\d,?\d{3}(?:\.0+)?")
-_WHOLE = re.compile(r"[+-]?(?:\d{1,15}|\d{1,3}(?:,\d{3}){1,4})(?:\.0+)?")
+_UNTIL = re.compile(r"起? ?(?:至|到|[-~〜]+|to) ?|起,?| ")
 _PARTS = (("整", ""), ("点半", "点30分"), ("点1刻", "点15分"), ("点3刻", "点45分"))
-
-
-def plain(text: str) -> str:
-    r"""A short value as it was meant: one width, one kind of dash, nothing invisible, no blanks and quotes around it.
-
-    The full stop that a dictation ends with goes too. Not for names, and not for what somebody said: those are kept as
-    they were written.
-
-    >>> plain("　ＫＫＶＫ－６６ＪＮ。"), plain("“138 0000 0000”"), plain("3—201\u200b")
-    ('KKVK-66JN', '138 0000 0000', '3-201')
-    """
-    kept = " ".join(unicodedata.normalize("NFKC", _INVISIBLE.sub("", text)).translate(_DASHES).split())
-    return kept.lstrip(_QUOTES).rstrip(_QUOTES + _STOPS)
-
-
-def arabic(text: str) -> str:
-    """The text with its Chinese numerals as digits, whether they name the digits or count; 二三十 stays.
-
-    >>> arabic("二〇二六年十一月三日"), arabic("三幢二零一"), arabic("一千零二十"), arabic("一百二")
-    ('2026年11月3日', '3幢201', '1020', '120')
-    """
-    return _NUMERAL.sub(lambda found: _digits(found[0]), text.replace("廿", "二十").replace("卅", "三十"))
-
-
-def _digits(numeral: str) -> str:
-    if not any(sign in _TENS for sign in numeral):
-        return "".join(str(_DIGITS[sign]) for sign in numeral)
-    if _NO_COUNT.search(numeral):
-        return numeral
-    total, digit, last = 0, 0, 10
-    for sign in numeral:
-        if sign == "万":
-            total, digit, last = (total + digit) * 10_000, 0, 10_000
-        elif sign in _TENS:
-            total, digit, last = total + (digit or 1) * _TENS[sign], 0, _TENS[sign]
-        else:
-            digit = _DIGITS[sign]
-            last = last if digit else 10
-    return str(total + digit * last // 10)  # 一百二 is 120, 一百零二 is 102
-
-
-def _refuse(why: str | Promise, text: str) -> Refusal:
-    return Refusal(str(why) % {"text": " ".join(text.split())[:40]})
 
 
 _NO_DAY = (
@@ -124,7 +67,7 @@ _NO_DAY = (
 
 def _begin(text: str) -> tuple[date, str]:
     """The day a text begins with, and what follows it, without blanks."""
-    written = plain(text).lower()
+    written = plain_value(text)
     if not written:
         raise Refusal(_("这里还没有填"))
     weekday = _WEEKDAY.search(written)
@@ -132,17 +75,17 @@ def _begin(text: str) -> tuple[date, str]:
     found = next((found for form in _DAYS if (found := form.match(written))), None)
     if found is None:
         other = _("看不懂日期“%(text)s”。请像 2026-11-03 这样写。")
-        raise _refuse(next((why for form, why in _NO_DAY if form.fullmatch(written)), other), text)
+        raise refuse(next((why for form, why in _NO_DAY if form.fullmatch(written)), other), text)
     if found["day"] is None:
-        raise _refuse(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。"), text)
+        raise refuse(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。"), text)
     try:
         read = date(int(found["year"]), int(found["month"]), int(found["day"]))
     except ValueError as error:
-        raise _refuse(_("没有“%(text)s”这一天，请核对。"), text) from error
+        raise refuse(_("没有“%(text)s”这一天，请核对。"), text) from error
     if read.year not in YEARS:
-        raise _refuse(_("请核对“%(text)s”的年份。"), text)
+        raise refuse(_("请核对“%(text)s”的年份。"), text)
     if weekday and "一二三四五六日".index(weekday[1].replace("天", "日")) != read.weekday():
-        raise _refuse(_("“%(text)s”的日期和星期对不上，请核对。"), text)
+        raise refuse(_("“%(text)s”的日期和星期对不上，请核对。"), text)
     return read, written[found.end() :].replace(" ", "")
 
 
@@ -184,7 +127,7 @@ def moment(text: str) -> datetime:
     begun, rest = _begin(text)
     found = _time(rest) if rest else (timedelta(), ZONE)
     if found is None:
-        raise _refuse(_("看不懂时间“%(text)s”。请像 2026-11-03 08:05 这样写。"), text)
+        raise refuse(_("看不懂时间“%(text)s”。请像 2026-11-03 08:05 这样写。"), text)
     return (datetime.combine(begun, time(), tzinfo=found[1]) + found[0]).astimezone(ZONE)
 
 
@@ -199,17 +142,17 @@ def day(text: str) -> date:
     begun, rest = _begin(text)
     found = _time(rest) if rest else None
     if rest and found is None:
-        raise _refuse(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。"), text)
+        raise refuse(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。"), text)
     return begun if found is None or found[1] is ZONE else moment(text).date()
 
 
 def clock(text: str) -> time:
     """A time of the day: 8:05, 0805, 8点半, 下午3点."""
-    found = _time(arabic(plain(text).lower()).replace(" ", ""))
+    found = _time(arabic(plain_value(text)).replace(" ", ""))
     if found and found[0] == timedelta(days=1):
-        raise _refuse(_("“%(text)s”是第二天的零点，请写 00:00。"), text)
+        raise refuse(_("“%(text)s”是第二天的零点，请写 00:00。"), text)
     if found is None or found[1] is not ZONE:
-        raise _refuse(_("看不懂时间“%(text)s”。请像 08:05 这样写。"), text)
+        raise refuse(_("看不懂时间“%(text)s”。请像 08:05 这样写。"), text)
     return (datetime.combine(date.min, time()) + found[0]).time()
 
 
@@ -222,7 +165,7 @@ def year(text: str) -> int:
     >>> [year(text) for text in ("1944", "1944.3", "1944年3月生", "19440305", "一九四四年", "1,944.00")]
     [1944, 1944, 1944, 1944, 1944, 1944]
     """
-    written = re.sub(r" ?(?:出生|生人|生)$", "", arabic(plain(text).lower()))
+    written = re.sub(r" ?(?:出生|生人|生)$", "", arabic(plain_value(text)))
     if _COUNTED_YEAR.fullmatch(written):  # a spreadsheet took it for an amount: 1,944 or 1944.00
         written = written.partition(".")[0].replace(",", "")
     found = _YEAR.fullmatch(written)
@@ -230,21 +173,26 @@ def year(text: str) -> int:
     if not found and re.match(r"\d{8}(?!\d)|\d{4}\D", written):
         read = day(written).year
     if read not in YEARS:
-        raise _refuse(_("看不懂出生年份“%(text)s”。请写四位数字，像 1944 这样；不写年龄。"), text)
+        raise refuse(_("看不懂出生年份“%(text)s”。请写四位数字，像 1944 这样；不写年龄。"), text)
     return read
 
 
-def whole(text: str) -> int:
-    """A whole number: 12, １２, 1,200, 十二."""
-    written = arabic(plain(text))
-    if not _WHOLE.fullmatch(written):
-        raise _refuse(_("“%(text)s”不是整数。请只写数字，像 12 这样。"), text)
-    return int(written.partition(".")[0].replace(",", ""))
+def read_term(text: str) -> tuple[date, date]:
+    """The first and the last day of a term in one text. Both days are written in full.
 
-
-def as_uuid(text: str) -> UUID | None:
-    """The uuid that a button or an address carries; None for any other text."""
-    try:
-        return UUID(text)
-    except ValueError:
-        return None
+    Examples
+    --------
+    >>> [day.isoformat() for day in read_term("2024.1.1-2028.12.31")]
+    ['2024-01-01', '2028-12-31']
+    """
+    written = plain_value(text).removeprefix("自").removeprefix("从").removesuffix("止")
+    found = set()
+    for mark in _UNTIL.finditer(written):  # a dash also stands inside a day, so every one is tried
+        with suppress(Refusal):
+            found.add((day(written[: mark.start()]), day(written[mark.end() :])))
+    if len(found) != 1:
+        raise refuse(_("看不懂期限“%(text)s”。起止两天都请写全，像 2024-01-01至2028-12-31 这样。"), text)
+    first, last = found.pop()
+    if last < first:
+        raise refuse(_("“%(text)s”的结束日在开始日之前，请核对。"), text)
+    return first, last

@@ -1,0 +1,49 @@
+"""The one reader for each kind of value that people type, dictate, paste or export.
+
+Lists, forms, search and codes read with these functions, so that the same text means the same everywhere. Each reader
+consumes the whole text. A text that can be read in two ways is refused with a sentence that quotes it and shows how to
+write it. Doors and opening hours are read in `core.places`, telephone numbers in `core.people`.
+"""
+
+from __future__ import annotations
+
+from mulin.core.typed.days import YEARS, ZONE, clock, day, moment, read_term, year
+from mulin.core.typed.numerals import arabic, whole
+from mulin.core.typed.quantities import (
+    AREA_UNITS,
+    LARGEST,
+    MONEY_UNITS,
+    Quantity,
+    find_area_unit,
+    read_area,
+    read_count,
+    read_percent,
+    read_sum,
+)
+from mulin.core.typed.text import LONGEST, as_uuid, plain, plain_value, refuse
+
+__all__ = [
+    "AREA_UNITS",
+    "LARGEST",
+    "LONGEST",
+    "MONEY_UNITS",
+    "YEARS",
+    "ZONE",
+    "Quantity",
+    "arabic",
+    "as_uuid",
+    "clock",
+    "day",
+    "find_area_unit",
+    "moment",
+    "plain",
+    "plain_value",
+    "read_area",
+    "read_count",
+    "read_percent",
+    "read_sum",
+    "read_term",
+    "refuse",
+    "whole",
+    "year",
+]

@@ -1,0 +1,119 @@
+"""The grammar of a number: in figures (1,200.5), in Chinese (一万零五百), on a receipt (壹万贰仟) or mixed (1万2)."""
+
+from __future__ import annotations
+
+import re
+from fractions import Fraction
+
+from django.utils.translation import gettext as _
+
+from mulin.core.typed.text import LONGEST, plain_value, refuse
+
+_SPOKEN = "零〇○一二三四五六七八九两"
+_RECEIPT = "壹贰貳叁參肆伍陆陸柒捌玖拾佰仟萬億兩"
+NUMERAL_SIGNS = f"0-9{_SPOKEN}十廿卅百千万亿{_RECEIPT}"  # for a character class
+
+_AS_SPOKEN = str.maketrans(dict(zip(_RECEIPT, "一二二三三四五六六七八九十百千万亿两", strict=True)))
+_TENS = str.maketrans({"廿": "二十", "卅": "三十"})
+_AS_DIGITS = str.maketrans(_SPOKEN, "0001234567892")
+_UNITS = {"亿": 10**8, "万": 10**4, "千": 1000, "百": 100, "十": 10}
+_FIGURE = re.compile(r"(?:[1-9][0-9]{0,2}(?:,[0-9]{3})+|[0-9]+)(?:\.[0-9]+)?|\.[0-9]+")
+_DIGIT = re.compile("[1-9一二三四五六七八九]")
+_DIGIT_BY_DIGIT = re.compile(
+    "[一二三四五六七八九]+[零〇○][零〇○一二三四五六七八九]*"
+)  # without a nought: 七八, a guess
+_DECIMALS = re.compile("[0-9]+|[零〇○一二三四五六七八九]+")
+_NOT_A_COUNT = re.compile(r"^[1-9]\d{0,2}\.000$|\d[万亿]")  # 3.000 may be 3,000; 10万 is a sum in the wrong field
+_IN_TEXT = re.compile(rf"(?<!\d)[{_SPOKEN}十百千][0{_SPOKEN}十百千万]*+(?!\d)")
+
+
+def parse_number(written: str, *, clipped: bool = True) -> Fraction | None:
+    """The number that the whole of a plain text is, or None.
+
+    With `clipped`, the last unit may be left out as in speech: 一万二 is 12,000. Receipts never leave it out.
+
+    >>> [str(parse_number(text)) for text in ("1,200", "一万二", "1万2000", "十万零五", "一点五万", "三四千", "1万25")]
+    ['1200', '12000', '12000', '100005', '15000', 'None', 'None']
+    """
+    spoken = written.translate(_AS_SPOKEN)
+    if len(written) > LONGEST:
+        return None
+    if _DIGIT_BY_DIGIT.fullmatch(spoken):
+        return Fraction(spoken.translate(_AS_DIGITS))
+    return _parse(spoken.translate(_TENS), clipped=clipped and spoken == written)
+
+
+def _parse(written: str, *, clipped: bool) -> Fraction | None:
+    """Split at the largest unit: what stands before it counts it, what stands behind it is less than it."""
+    if _FIGURE.fullmatch(written) or (len(written) == 1 and written in _SPOKEN):
+        return Fraction(written.translate(_AS_DIGITS).replace(",", ""))
+    if "点" in written and "万" not in written and "亿" not in written:
+        return _parse_decimal(written)
+    sign = next((sign for sign in _UNITS if sign in written), "")
+    if not sign or written.count(sign) > 1:
+        return None
+    before, _sign, behind = written.partition(sign)
+    unit = _UNITS[sign]
+    count = _parse(before or ("一" if sign == "十" else ""), clipped=False)
+    if not count or (unit < 10**4 and not _counts_small_unit(before, sign, alone=not behind)):
+        return None
+    if not behind:
+        return count * unit
+    rest = _parse_rest(behind, unit, clipped=clipped)
+    return count * unit + rest if rest and rest < unit and count.denominator == 1 else None
+
+
+def _counts_small_unit(before: str, sign: str, *, alone: bool) -> bool:
+    """One digit counts tens, hundreds and thousands; a figure may count thousands that stand alone (1.5千)."""
+    if sign == "十":
+        return not before or _DIGIT.fullmatch(before) is not None
+    return bool(before == "两" or _DIGIT.fullmatch(before) or (alone and sign == "千" and _FIGURE.fullmatch(before)))
+
+
+def _parse_rest(behind: str, unit: int, *, clipped: bool) -> Fraction | None:
+    """What follows a unit; None where its place is in doubt, as in 1万25 and 1亿2千."""
+    if _DIGIT.fullmatch(behind):
+        return Fraction(behind.translate(_AS_DIGITS)) * (unit // 10) if clipped or unit == 10 else None
+    if unit == 10 or behind.endswith("两"):
+        return None
+    if behind[0] in "零〇○" or (behind[0] == "0" and not _FIGURE.fullmatch(behind)):
+        return _parse(behind[1:], clipped=False)
+    if _FIGURE.fullmatch(behind):
+        return _parse(behind, clipped=False) if len(behind.partition(".")[0]) == len(str(unit)) - 1 else None
+    if unit == 10**8 and "万" not in behind:
+        return None
+    return _parse(behind, clipped=clipped)
+
+
+def _parse_decimal(written: str) -> Fraction | None:
+    before, _point, decimals = written.partition("点")
+    units = _parse(before, clipped=False)
+    if units is None or "." in before or not _DECIMALS.fullmatch(decimals):
+        return None
+    return units + Fraction(f"0.{decimals.translate(_AS_DIGITS)}")
+
+
+def arabic(text: str) -> str:
+    """The text with its Chinese numerals as digits, whether they name the digits or count; 二三十 stays.
+
+    >>> arabic("二〇二六年十一月三日"), arabic("三幢二零一"), arabic("一千零二十"), arabic("一百二")
+    ('2026年11月3日', '3幢201', '1020', '120')
+    """
+    return _IN_TEXT.sub(lambda found: _as_digits(found[0]), text.translate(_TENS))
+
+
+def _as_digits(numeral: str) -> str:
+    if not any(sign in _UNITS for sign in numeral):
+        return numeral.translate(_AS_DIGITS)
+    value = parse_number(numeral)
+    return numeral if value is None else str(value)
+
+
+def whole(text: str) -> int:
+    """A whole number: 12, １２, 1,200, 十二. Neither 七八 nor 3.000 is one."""
+    written = plain_value(text)
+    unsigned = written[1:] if written[:1] in {"+", "-"} else written
+    value = parse_number(unsigned)
+    if value is None or value.denominator != 1 or value >= 10**15 or _NOT_A_COUNT.search(unsigned):
+        raise refuse(_("“%(text)s”不是整数。请只写数字，像 12 这样。"), text)
+    return -int(value) if written[0] == "-" else int(value)

@@ -1,0 +1,54 @@
+"""What every reader does first: one width and one kind of dash, a limit on the length, a refusal that quotes."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from uuid import UUID
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext as _
+
+from mulin.core.refusals import Refusal
+
+LONGEST = 100  # characters of one value; no grammar sees more, so none can be made slow
+QUOTED = 40  # characters of a text that a refusal repeats
+
+_DASHES = str.maketrans(dict.fromkeys("—–―‐‑‒−─ー", "-"))
+_INVISIBLE = re.compile("[\x00\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2064\ufe00-\ufe0f\ufeff\ud800-\udfff]")
+_QUOTES = " '\"“”‘’「」"
+_STOPS = "。.，,、；;"
+
+
+def plain(text: str) -> str:
+    r"""A short value as it was meant: one width, one kind of dash, nothing invisible, no blanks and quotes around it.
+
+    The full stop that a dictation ends with goes too. Not for names, and not for what somebody said: those are kept as
+    they were written.
+
+    >>> plain("　ＫＫＶＫ－６６ＪＮ。"), plain("“138 0000 0000”"), plain("3—201\u200b")
+    ('KKVK-66JN', '138 0000 0000', '3-201')
+    """
+    kept = " ".join(unicodedata.normalize("NFKC", _INVISIBLE.sub("", text)).translate(_DASHES).split())
+    return kept.lstrip(_QUOTES).rstrip(_QUOTES + _STOPS)
+
+
+def plain_value(text: str, longest: int = LONGEST) -> str:
+    """`plain` in lower case, for a grammar; a text that is too long to be one value is refused unread."""
+    short = " ".join(text.split())
+    if len(short) > longest:
+        raise refuse(_("“%(text)s…”太长了，这里只写一项。"), short)
+    return plain(short).lower()
+
+
+def refuse(why: str | Promise, text: str) -> Refusal:
+    """The refusal whose sentence quotes the beginning of a text as `%(text)s`."""
+    return Refusal(str(why) % {"text": " ".join(text.split())[:QUOTED]})
+
+
+def as_uuid(text: str) -> UUID | None:
+    """The uuid that a button or an address carries; None for any other text."""
+    try:
+        return UUID(text)
+    except ValueError:
+        return None

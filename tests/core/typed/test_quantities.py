@@ -1,0 +1,194 @@
+"""Sums, areas, percentages and terms: each spelling has one value or is refused. The spellings are model-labelled."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from datetime import date
+from decimal import Decimal
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from mulin.core import typed
+from mulin.core.refusals import Refusal
+
+SUMS = {
+    "4500": "4500|4,500|4，500|４５００|4500元|4500.00元|￥4,500.00|¥ 4500|"
+    "4500 元整|4500块|4500块钱|4500圆|人民币4500元|"
+    "RMB 4500|人民币：4500|4500元人民币|4500 yuan|4500.|四千五|四千五百|"
+    "四千五百元整|4千5|4千500|4.5千|4.5k|肆仟伍佰元整|"
+    "肆仟伍佰圆正|0.45万|0.45万元|零点四五万",
+    "23000": "2.3万|2.3万元|2.3W|2万3|2w3|2万3千|2万3000|两万三|两万三千|"
+    "二万三千元|贰万叁仟元|二点三万|2点3万|2.300万|23千",
+    "20300": "两万零三百|2万0300|2万零300|两万三百|贰万零叁佰元整|2.03万",
+    "20003": "两万零三|2万零3|2万0003",
+    "23400": "两万三千四|2万3千4|2万3千4百",
+    "150000": "十五万|15万|一十五万|壹拾伍万元",
+    "1050000": "一百零五万|105万",
+    "1500000": "一百五十万|150万|1,500,000",
+    "230000000": "2.3亿|两亿三|两亿三千万|2亿3000万|23000万|23,000万元",
+    "110": "一百一|一百一十|一百十",
+    "101": "一百零一|一〇一",
+    "26": "二十六|廿六|贰拾陆元",
+    "18.6": "18.6|18。6|18块6|十八块六|18元6角|十八块六毛|十八块六毛钱|壹拾捌元陆角整|十八点六",
+    "18.65": "18.65|18块6毛5|18元6角5分|十八元六角五分",
+    "18.05": "18.05|18元5分|十八元零五分",
+    "0.2": "0.2|.2|两毛|2角",
+    "0": "0|0.00|0元|零|零元",
+}  # fmt: skip
+NO_SUMS = (
+    "4 500|4,50|45,00|4,5000|0,500|4.500|4.500元|4,500.123|4.5.0|4、500|"
+    "4/500|4-5千|4~5万|4000-5000|四五千|两三万|七八|十五六|"
+    "二三十|4500多|4500余元|约4500|4500左右|4500以上|几千|上万|万|千元|-4500|(4500)|"
+    "+4500|1e5|2万30|2万300|4千50|2万 3|2.3万5|"
+    "2万3万|三千两千|十十|二十百|一万万|两亿三千|一百二万|一万两|肆仟伍元|18块60|"
+    "18.6块5|18块6分5|一百二元五角|4500元/月|"
+    "4500美元|$4500|4500元4500元|4500元整5|4500分|50%|2.3kw|零点|点五|三点|元|¥|0.001|20亿||4500+300|4500*2"
+)
+AREAS = {
+    "86": "86平方米|86㎡|86 M²|86m2|86平|86平米|86平方|86个平方|八十六平|约86平方米|86.00 sqm",
+    "25000": "2.5万平方米|两万五千平方米|2.5公顷|2.5hm²|25,000㎡|0.025平方公里",
+    "3000": "4.5亩|四亩半|4亩5分|四亩五|四亩五分地|四点五亩|4.5市亩|4.500亩",
+    "3020": "4亩5分3厘|四亩五分三",
+    "400": "六分地|6分|0.6亩",
+    "333.33": "半亩|半亩地",
+}
+NO_AREAS = (
+    "86|八九十平|四五亩|4-5亩|4、5亩|4,5亩|4 5亩|4.5亩半|4亩15分|4亩50|4亩3平方米|"
+    "8×12米|86米|86方|86立方米|86多平|半|亩|亩半|4亩半5"
+)
+
+
+def spellings(table: dict[str, str]) -> list[tuple[str, int]]:
+    return [(text, int(Decimal(value) * 100)) for value, texts in table.items() for text in texts.split("|")]
+
+
+@pytest.mark.parametrize(("text", "fen"), spellings(SUMS))
+def test_a_sum_is_read(text: str, fen: int) -> None:
+    assert typed.read_sum(text).hundredths == fen
+
+
+@pytest.mark.parametrize("text", NO_SUMS.split("|"))
+def test_what_is_no_single_sum_is_refused(text: str) -> None:
+    with pytest.raises(Refusal, match="看不出是多少"):
+        typed.read_sum(text)
+
+
+@pytest.mark.parametrize(
+    ("text", "column", "yuan", "own_unit"),
+    [
+        ("35", "万元", 350_000, ""),
+        ("三十五", "万元", 350_000, ""),
+        ("¥35", "万元", 350_000, ""),
+        ("1.200", "万元", 12_000, ""),
+        ("35", "千元", 35_000, ""),
+        ("35万", "万元", 350_000, "万元"),
+        ("35万", "元", 350_000, "万元"),
+        ("800元", "万元", 800, "元"),
+        ("三千元", "万元", 3000, "千元"),
+        ("800元", "", 800, "元"),
+    ],
+)
+def test_the_unit_of_the_column_is_for_bare_figures_only(text: str, column: str, yuan: int, own_unit: str) -> None:
+    assert typed.read_sum(text, column) == typed.Quantity(yuan * 100, own_unit)
+
+
+@pytest.mark.parametrize(("text", "column"), [("35", ""), ("三千", "万元")])
+def test_a_sum_whose_unit_is_in_doubt_is_refused(text: str, column: str) -> None:
+    with pytest.raises(Refusal, match="是元还是万元"):
+        typed.read_sum(text, column)
+
+
+def test_a_result_of_a_formula_is_rounded_and_says_so() -> None:
+    assert typed.read_sum("1234.5650") == typed.Quantity(123_457, rounded=True)
+
+
+@pytest.mark.parametrize(("text", "hundredths"), spellings(AREAS))
+def test_an_area_is_read(text: str, hundredths: int) -> None:
+    assert typed.read_area(text).hundredths == hundredths
+
+
+@pytest.mark.parametrize("text", NO_AREAS.split("|"))
+def test_what_is_no_single_area_is_refused(text: str) -> None:
+    with pytest.raises(Refusal, match=r"看不出是多少|是亩还是平方米"):
+        typed.read_area(text)
+
+
+def test_a_bare_area_is_in_the_unit_of_its_column() -> None:
+    assert typed.read_area("3", "亩") == typed.Quantity(200_000)
+    assert typed.read_area("3", "万平方米") == typed.Quantity(3_000_000)
+    assert typed.read_area("3㎡", "亩") == typed.Quantity(300, "平方米")
+    with pytest.raises(Refusal):
+        typed.read_area("3万", "万平方米")
+
+
+def test_the_unit_of_area_in_a_head() -> None:
+    heads = {
+        "面积（㎡）": "平方米",
+        "占地（万亩）": "万亩",
+        "面积（平方千米）": "平方公里",
+        "亩/平方米": "",
+        "千亩": "",
+        "面积": "",
+    }
+    assert {head: typed.find_area_unit(head) for head in heads} == heads
+
+
+def test_percentages() -> None:
+    written = {"5%": 500, "５％": 500, "2.5 %": 250, "百分之五": 500, "百分之二点五": 250, "千分之五": 50, "0%": 0}
+    assert {text: typed.read_percent(text).hundredths for text in written} == written
+    assert typed.read_percent("5", "%") == typed.Quantity(500)
+    for text, unit in (("5", ""), ("0.05", "%"), ("3-5%", "%"), ("百分之三四", ""), ("百分之5%", ""), ("5 5%", "")):
+        with pytest.raises(Refusal, match="百分号"):
+            typed.read_percent(text, unit)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "2024.1.1-2028.12.31",
+        "2024年1月1日至2028年12月31日",
+        "自2024年1月1日起至2028年12月31日止",
+        "2024-01-01-2028-12-31",
+        "2024-1-1 ～ 2028-12-31",
+        "2024/1/1——2028/12/31",
+        "20240101-20281231",
+        "2024.1.1\n2028.12.31",
+        "二〇二四年一月一日到二〇二八年十二月三十一日",
+    ],
+)
+def test_a_term_in_one_text(text: str) -> None:
+    assert typed.read_term(text) == (date(2024, 1, 1), date(2028, 12, 31))
+
+
+@pytest.mark.parametrize(
+    "text", ["2024.1.1", "2024-2028", "2024.1-2028.12", "2024.1.1-12.31", "2024.1.1-长期", "2028.1.1-2024.1.1", "5年"]
+)
+def test_a_term_without_both_days_in_order_is_refused(text: str) -> None:
+    with pytest.raises(Refusal, match=r"看不懂期限|结束日在开始日之前"):
+        typed.read_term(text)
+
+
+def in_words(number: int) -> str:
+    """A number below 10**8 as a school book writes it."""
+    signs, places = "零一二三四五六七八九", ("", "十", "百", "千")
+    if number >= 10_000:
+        high, low = divmod(number, 10_000)
+        return f"{in_words(high)}万" + ("零" if 0 < low < 1000 else "") + (in_words(low) if low else "")
+    said = "".join(
+        signs[int(d)] + (places[at] if d != "0" else "") for at, d in reversed(list(enumerate(str(number)[::-1])))
+    )
+    return said.replace("零零", "零").rstrip("零")
+
+
+@given(st.integers(1, 10**8 - 1))
+def test_any_number_in_words_is_that_number(number: int) -> None:
+    assert typed.read_sum(f"{in_words(number)}元").hundredths == number * 100
+
+
+@given(st.text("0125.,零一二两五十百千万亿点元块角分亩半平% -", max_size=9))
+def test_any_text_is_read_or_refused(text: str) -> None:
+    for read in (typed.read_sum, typed.read_area, typed.read_percent, typed.read_count, typed.read_term):
+        with suppress(Refusal):
+            read(text)
