@@ -21,6 +21,8 @@ if TYPE_CHECKING:  # the reader finds column heads by the names that stand here
 
 _HINT = re.compile(r"(?:（写法：| \(what to write: ).*", re.DOTALL)
 _SIGNS = re.compile(r"[*＊★※:：/、\s]+")
+# What forms put around a head: "2. 您的手机号 必填"
+_DECORATION = re.compile(r"^[*＊★※\s]*(?:\d{1,2}\s*[.、．]\s*)?(?:请(?:填写|输入))?(?:您的)?|[-—]?[必选]填项?[*＊\s]*$")
 _NOTHING = frozenset((
     "-", "--", "—", "——", "－", "/", "\\", "无", "暂无", "没有", "不详", "未知", "不清楚",
     "n/a", "na", "nan", "null", "none",
@@ -333,8 +335,11 @@ def head_key(head: str) -> str:
 
     >>> head_key("* 姓 名\n（必填）："), head_key("社区(村)")
     ('姓名', '社区')
+    >>> head_key("2、您的手机号 必填")
+    '手机号'
     """
-    return name_key(_SIGNS.sub("", ASIDE.sub("", without_hint(head))) or head)
+    words = " ".join(ASIDE.sub("", without_hint(head)).split())
+    return name_key(_SIGNS.sub("", _DECORATION.sub("", words)) or head)
 
 
 @cache

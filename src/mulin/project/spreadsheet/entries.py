@@ -9,6 +9,7 @@ from collections.abc import Collection, Sequence
 from django.utils.translation import gettext as _
 
 from mulin.project.spreadsheet.cells import EMPTY
+from mulin.project.spreadsheet.form_rows import UnfilledRows, describes_columns
 from mulin.project.spreadsheet.grid import Grid
 from mulin.project.spreadsheet.heads import filled, hits
 from mulin.project.spreadsheet.table import BadTable, Cell, Line
@@ -44,6 +45,7 @@ def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], 
     width = max(len(line.cells) for line in grid.lines[heads])
     names = [[cell.text for cell in line.cells] for line in grid.lines[heads]]
     merged, wide = _merged(grid)
+    unfilled = UnfilledRows(grid.lines[heads])
     above: dict[
         int, tuple[int, Cell]
     ] = {}  # by column, the last row and the value of the merged cell that reaches here
@@ -55,6 +57,10 @@ def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], 
             above[left] = bottom, line.cells[left] if left < len(line.cells) else EMPTY
         here = filled(line)
         why = "hidden" if line.number in grid.hidden else _why(line, here, width, wide.get(line.number, 0), found)
+        if why != "hidden" and not _continues_entry(line, above, unfilled):
+            why = "unfilled" if unfilled.matches(line, here, found[-1] if found else None) else why
+        if not why and describes_columns(line):
+            why = "columns"
         if not why and line.cells[here[0]].text in known and 2 * hits(line, known) >= max(len(here), 4):
             if [cell.text for cell in line.cells] not in names:
                 raise BadTable(
@@ -63,7 +69,7 @@ def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], 
                 )
             why = "heads"
         if why:
-            said = _("第 %(line)s 行") if why in {"hidden", "heads"} else _("第 %(line)s 行“%(text)s”")
+            said = _("第 %(line)s 行") if why in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
             out[why].append(said % {"line": line.number, "text": line.cells[here[0]].text[:20]})
             totals += [line] if why == "total" else []
             continue
@@ -86,6 +92,14 @@ def _merged(grid: Grid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int
             down[area.top].append((area.left, area.bottom))
         wide[area.top] = max(wide.get(area.top, 0), area.right - area.left + 1)
     return down, wide
+
+
+def _continues_entry(line: Line, above: dict[int, tuple[int, Cell]], unfilled: UnfilledRows) -> bool:
+    """Whether a merged cell reaches down into a row with something else than the name of a place."""
+    return any(
+        line.number <= bottom and cell.text and not unfilled.names_place(column)
+        for column, (bottom, cell) in above.items()
+    )
 
 
 def _filled_down(line: Line, above: dict[int, tuple[int, Cell]]) -> Line:
@@ -144,6 +158,8 @@ def _told(why: str, lines: Sequence[str]) -> str:
         "total": _("合计没有当作名单里的一条：%(lines)s。"),
         "note": _("说明没有当作名单里的一条：%(lines)s。"),
         "part": _("小标题没有当作名单里的一条：%(lines)s。"),
+        "unfilled": _("只有序号、没有填的行没有读：%(lines)s。"),
+        "columns": _("栏号或填写说明没有当作名单里的一条：%(lines)s。"),
         "heads": _("重复的列名没有当作名单里的一条：%(lines)s。"),
     }
     return said[why] % {"lines": named}

@@ -9,11 +9,12 @@ from django.utils.translation import gettext as _
 
 from mulin.project.imports.fields import head_key, without_hint
 from mulin.project.imports.whose import HIDDEN, names_another
+from mulin.project.spreadsheet.form_rows import describes_columns
 from mulin.project.spreadsheet.grid import Grid, letters
 from mulin.project.spreadsheet.table import BadTable, Line
 
 LOOKED_AT = 30  # rows in which the heads are looked for
-LONGEST_HEAD = 40
+LONGEST_HEAD = 100  # with its advice in brackets
 _DATA = re.compile(r"\d{7}|\d{4}[-/.年]\d|\d+-\d+")  # a telephone, a date, a door: no head has them
 
 
@@ -44,7 +45,9 @@ def find(grid: Grid, known: Collection[str]) -> tuple[int, int]:
     best = next((index for index, number in enumerate(found) if number >= enough), -1)
     if best < 0:
         widest = max(len(filled(line)) for line in start)
-        best = next(index for index, line in enumerate(start) if 2 * len(filled(line)) > widest)
+        # A list of one column is narrower than its rows where these have commas in them.
+        wide = (2 * len(filled(line)) > widest or _is_single_head(line, known) for line in start)
+        best = next(index for index, fits in enumerate(wide) if fits)
         if not found[best] and not _is_words(start[best]):
             raise BadTable(
                 _("第 %(line)s 行应该是列名，现在像是名单的内容。请在上面加一行列名，例如“姓名”“门牌”“电话”。")
@@ -56,6 +59,10 @@ def find(grid: Grid, known: Collection[str]) -> tuple[int, int]:
     while below < len(start) and _goes_on(grid, start[top:below], start[below], known):
         below += 1
     return top, below
+
+
+def _is_single_head(line: Line, known: Collection[str]) -> bool:
+    return len(line.cells) == 1 and line.cells[0].text in known and line.number == 1
 
 
 def _is_words(line: Line) -> bool:
@@ -72,7 +79,7 @@ def _is_group(above: Line, line: Line) -> bool:
 def _goes_on(grid: Grid, heads: Sequence[Line], line: Line, known: Collection[str]) -> bool:
     """Whether the heads go on in the next row: a head is merged down into it, or it holds names below a group's."""
     last = heads[-1].number
-    if line.number != last + 1 or not _is_words(line):
+    if line.number != last + 1 or not _is_words(line) or describes_columns(line):
         return False
     if any(heads[0].number <= area.top <= last < area.bottom for area in grid.merged):
         return True

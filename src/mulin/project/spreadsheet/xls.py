@@ -73,7 +73,7 @@ def _value(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, column: int) -> C
     if kind in {xlrd.XL_CELL_NUMBER, xlrd.XL_CELL_DATE}:
         key = book.xf_list[sheet.cell_xf_index(row, column)].format_key
         own = book.format_map[key].format_str if key in book.format_map else ""
-        form = cells.format_of(key, "" if own == "General" else own)
+        form = cells.format_of(key, "" if own in {None, "General"} else own)  # xlrd has no text for Chinese formats
         return cells.of_number(value, form, MAC_EPOCH if book.datemode else WINDOWS_EPOCH)
     if kind == xlrd.XL_CELL_BOOLEAN:
         return cells.of_truth(bool(value))

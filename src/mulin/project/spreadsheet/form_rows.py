@@ -1,0 +1,64 @@
+"""Rows that a printed form brings with it: the numbers of its columns, and numbered rows that nobody filled in."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Sequence
+
+from mulin.project.imports.fields import head_key
+from mulin.project.spreadsheet.table import Line
+
+# (3), 3, 3栏, (7)=(5)-(6), and -3, which is what a spreadsheet makes of a typed (3)
+_COLUMN_NUMBER = re.compile(r"[(\[-]?(\d{1,3})[)\]]?栏?(?:=[\d()+\-*/×÷]{1,60})?")
+_COLUMN_LABEL = re.compile(r"\(?[甲乙丙丁戊]\)?|[栏列][次号]|序号|[-—/]+")
+_INSTRUCTION = re.compile(r"\(?(?:[必选]填|非必填|可不填)项?\b.*|\(?(?:请|下拉)(?:填写|选择|输入).*", re.DOTALL)
+_NUMBER_HEAD = re.compile(r".{0,4}[序编]号|序|行[号次]|序列号|排序|no|id|#|")
+_ROW_NUMBER = re.compile(r"[A-Za-z-]{0,6}\d{1,5}(?:\.0|[.、])?")
+_PLACE_HEAD = re.compile(r"(?:所[属在])?(?:省|市|区县?|县|街道|乡镇|镇街?|社区|村居?|行政村|小区|网格)(?:名称)?")
+_COMPUTED = re.compile(r"0(?:\.0+)?|[-—/]+|#[A-Z/0!?]+")  # what the formulas of an empty row show
+
+
+def describes_columns(line: Line) -> bool:
+    """Whether a row numbers the columns, as in (1) (2) (3), or says how to fill them in."""
+    texts = [cell.text for cell in line.cells if cell.text]
+    if len(texts) < 2:
+        return False
+    numbers, bare, instructions = list[int](), True, 0
+    for written in texts:
+        text = "".join(unicodedata.normalize("NFKC", written).split())
+        if found := _COLUMN_NUMBER.fullmatch(text):
+            numbers.append(int(found[1]))
+            bare = bare and written.isdecimal()
+        elif _INSTRUCTION.fullmatch(text):
+            instructions += 1
+        elif not _COLUMN_LABEL.fullmatch(text):
+            return False
+    if instructions:
+        return instructions == len(texts)
+    return len(numbers) >= (3 if bare else 2) and numbers == list(range(numbers[0], numbers[0] + len(numbers)))
+
+
+class UnfilledRows:
+    """Recognises rows that hold only their number, and what was copied down beside it."""
+
+    def __init__(self, heads: Sequence[Line]) -> None:
+        names = {column: cell.text for line in heads for column, cell in enumerate(line.cells) if cell.text}
+        keys = {column: head_key(name) for column, name in {0: "", **names}.items()}
+        self._numbers = {column for column, key in keys.items() if _NUMBER_HEAD.fullmatch(key)}
+        self._places = {column for column, key in keys.items() if _PLACE_HEAD.fullmatch(key)}
+
+    def names_place(self, column: int) -> bool:
+        """Whether a column names the street or community, which forms fill in beforehand."""
+        return column in self._places
+
+    def matches(self, line: Line, filled: Sequence[int], last_entry: Line | None) -> bool:
+        """Whether the row, with something in the columns `filled`, is such a row."""
+        if filled[0] not in self._numbers:
+            return False
+        above = {column: cell.text for column, cell in enumerate(last_entry.cells)} if last_entry else {}
+        return _ROW_NUMBER.fullmatch(line.cells[filled[0]].text) is not None and all(
+            _COMPUTED.fullmatch(line.cells[column].text)
+            or (column in self._places and line.cells[column].text == above.get(column))
+            for column in filled[1:]
+        )
