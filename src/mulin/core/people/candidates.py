@@ -34,6 +34,10 @@ class Candidates:
         """Everybody behind a door, in the order they were added."""
         return self._behind.get(door, ())
 
+    def numbered(self, number: str) -> Sequence[Known]:
+        """Everybody who has that number."""
+        return self._found.get(number, ())
+
     def of(self, said: Said) -> list[Known]:
         """Whom the row may mean: namesakes first, then those of another name."""
         found = [one for key in keys(said) for one in self._found.get(key, ())]

@@ -8,7 +8,7 @@ against anybody. Where two answers are possible, the answer is a question.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
@@ -21,6 +21,7 @@ class Said(NamedTuple):
 
     `path` is her door, or the building or community when no door is said. `number` begins with the list it belongs to:
     `BG/GH/#A001`. `same` answers an earlier question: she is the one who was asked about, or she is not.
+    `shared_phone`: so many people have her telephone, as in a care home, that it does not say who she is.
     """
 
     name: str
@@ -29,6 +30,7 @@ class Said(NamedTuple):
     phone: str = ""
     number: str = ""
     same: bool | None = None
+    shared_phone: bool = False
 
 
 class Known(NamedTuple):
@@ -292,10 +294,19 @@ def _other_name(said: Said, one: Known, facts: _Facts) -> Why | None:
         return None
     if facts.number > 0 and not counts_rows(said.number):
         return Why.NUMBER
-    agree = facts.year + facts.door + facts.phone
+    agree = facts.year + facts.door + (0 if said.shared_phone else facts.phone)
     all_three, two = 3, 2
     slip = agree == two and min(facts) >= 0 and alike(said.name, one.name)
     return Why.RENAMED if agree == all_three or slip else None
+
+
+def is_institution(names: Collection[str]) -> bool:
+    """Whether the people who have one telephone are too many, or of too many families, to be a household.
+
+    >>> is_institution(["王建国", "李桂芳", "王小明", "王小红", "赵秀兰"]), is_institution(list("王李赵孙周"))
+    (False, True)
+    """
+    return len(names) >= 8 or (len(names) >= 5 and len({name[:1] for name in names}) >= 4)
 
 
 def alike(one: str, other: str) -> bool:

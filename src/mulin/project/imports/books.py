@@ -21,6 +21,7 @@ from mulin.core.refusals import at_most
 from mulin.project.imports.fields import BOOKS, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
+from mulin.project.imports.row_numbers import compare_names, find_row_numbers
 from mulin.project.spreadsheet import Sheet
 
 
@@ -45,7 +46,24 @@ class BooksImport:
         self._labelled = {(home, code): (title, 0) for home, code, title in listed}
         counts = copies.values_list("home", "item__key").annotate(Count("pk"))
         self._there = Counter({(home, key): count for home, key, count in counts})
-        return walk(sheet, BOOKS, mapped, self._take, progress)
+        self._row_numbers = self._find_foreign_numbers(sheet, mapped)
+        plan = walk(sheet, BOOKS, mapped, self._take, progress)
+        if self._row_numbers:
+            said = _("“%(column)s”只是行号，和登记过的书重了号，没有当作条码。这些书会得到新的条码，过后打印标签。")
+            plan.notes.append(said % {"column": sheet.head[mapped["barcode"]]})
+        return plan
+
+    def _find_foreign_numbers(self, sheet: Sheet, mapped: Mapped) -> set[str]:
+        """Barcodes that count the rows from 1, where an earlier list gave the same numbers to other books."""
+        lines = sheet.lines if "barcode" in mapped else ()
+        titles = {line.cells[mapped["barcode"]].text: name_key(line.cells[mapped["title"]].text) for line in lines}
+        numbers = {number for number in find_row_numbers(titles) if number.isdecimal()}
+        if 1 not in map(int, numbers):
+            return set()
+        homes = {one.pk for one in self._stations if not self._community or one.place_path == self._community.path}
+        known = self._labelled.items()
+        stored = {code: name_key(title) for (home, code), (title, _line) in known if code in numbers and home in homes}
+        return numbers if compare_names(titles, stored).is_another_list else set()
 
     def _station(self, text: str) -> Station:
         if text:
@@ -68,7 +86,8 @@ class BooksImport:
             isbn=row.read("isbn", "", codes.need_isbn, row.text("isbn")),
             call_number=row.read("call_number", "", classes.call_number, row.text("call_number")),
         )
-        code = row.read("barcode", "", codes.barcode, row.text("barcode"))
+        label = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
+        code = row.read("barcode", "", codes.barcode, label)
         count = row.read("count", 1, _count, row.text("count"))
         station = row.read("station", None, self._station, tidy(row.text("station")))
         if row.faults or station is None:

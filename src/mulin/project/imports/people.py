@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 
@@ -96,6 +96,7 @@ class PeopleImport:
         self._rows: list[_Row] = []
         self._taken: set[int] = set()
         self._others: matching.Listed | None = None
+        self._foreign_numbers: set[str] = set()
 
     def survey(self, sheet: Sheet, mapped: Mapped) -> None:
         """Look at a whole list of which parts will be checked: it tells people of one name apart."""
@@ -107,10 +108,18 @@ class PeopleImport:
         if self._others is None:
             self.survey(sheet, mapped)
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
-        return walk(sheet, PEOPLE, mapped, partial(self._take, Residents(self._others or matching.ALONE)), progress)
+        residents = Residents(self._others or matching.ALONE)
+        self._foreign_numbers = residents.find_foreign_numbers(self._reader.numbered)
+        return walk(sheet, PEOPLE, mapped, partial(self._take, residents), progress)
+
+    def _read(self, row: Row) -> Someone | None:
+        someone = self._reader.read(row)
+        if someone and self._foreign_numbers and someone.said.number in self._foreign_numbers:
+            return replace(someone, number="")
+        return someone
 
     def _take(self, residents: Residents, row: Row) -> str:
-        someone = self._reader.read(row)
+        someone = self._read(row)
         if someone is None:
             return ""
         listed = self._others or matching.ALONE

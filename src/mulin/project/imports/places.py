@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import datetime
 
 from django.db import transaction
@@ -28,6 +29,7 @@ from mulin.project.imports.fields import PLACES, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.points import read_point
+from mulin.project.imports.row_numbers import find_row_numbers
 from mulin.project.spreadsheet import Sheet
 
 _KINDS = {name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
@@ -46,6 +48,20 @@ def _kind(text: str) -> Kind | None:
         labels = _("、").join(str(one.label) for one in Kind)
         raise Wrong("kind", _("类别只能写：%(kinds)s。") % {"kinds": labels})
     return kind
+
+
+def _is_another_place(known: Place, name: str) -> bool:
+    """Whether a row has the code of a known place only because two lists both count their rows from 1.
+
+    The code of a building or door is its number, so a new name is another place only if it has another number.
+    """
+    old, new = known.name_key, name_key(name, LONGEST_NAME)
+    if old == new or not find_row_numbers([known.code]):
+        return False
+    if known.kind not in {Kind.BUILDING, Kind.DOOR}:
+        return old not in new and new not in old
+    numbers = [int(number) for number in re.findall(r"\d{1,9}", new)]
+    return bool(numbers) and int(known.code) not in numbers
 
 
 class PlacesImport:
@@ -111,6 +127,9 @@ class PlacesImport:
         path = f"{above}{code}/"
         self._may_stand(kind, code, above, path)
         before = self._atlas.by_path.get(path)
+        if before is not None and _is_another_place(before, name):
+            said = _("代号 %(code)s 是%(name)s的。改了名，请到“地方”里改；是另一处，请换一个代号。")
+            raise Wrong("code", said % {"code": code, "name": before.title})
         place = Place(
             kind=kind,
             code=code,

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from functools import lru_cache
 from sys import intern
@@ -12,10 +13,11 @@ from django.utils.translation import gettext as _
 
 from mulin.core.people import phone as phones
 from mulin.core.people.candidates import Candidates
-from mulin.core.people.matching import Answer, Known, Listed, Said, Why, match
+from mulin.core.people.matching import Answer, Known, Listed, Said, Why, is_institution, match
 from mulin.core.people.models import Person
 from mulin.core.places.queries import community_path
 from mulin.core.records.days import local_day
+from mulin.project.imports.row_numbers import compare_names, find_row_numbers
 from mulin.project.imports.who import Reader
 
 COLUMNS = (
@@ -41,10 +43,14 @@ class Residents:
         self._listed, self._candidates = listed, Candidates(listed)
         self._names: dict[int, str] = {}  # where a name is written otherwise than it is compared
         self._merged: dict[int, Known] = {}  # the records that were kept, by their keys
+        users: dict[str, list[str]] = defaultdict(list)  # names by telephone
         for pk, name, key, *facts in Person.objects.order_by("pk").values_list(*COLUMNS).iterator(chunk_size=5000):
-            self.add(_known(pk, key, facts))
+            self.add(one := _known(pk, key, facts))
+            if one.phone:
+                users[one.phone].append(key)
             if name != key:
                 self._names[pk] = name
+        self._shared_phones = {phone for phone, names in users.items() if is_institution(names)}
         self._add_merged()
 
     def _add_merged(self) -> None:
@@ -71,7 +77,31 @@ class Residents:
 
     def meant(self, said: Said) -> Answer:
         """Whom the row means."""
-        return match(said, self._candidates.of(said), self._listed)
+        said = said._replace(shared_phone=True) if said.phone in self._shared_phones else said
+        known = self._candidates.of(said)
+        answer = match(said, known, self._listed)
+        if len(answer.ask) > 1 and all(
+            one.name != said.name for one in answer.ask
+        ):  # facts that fit several tell nobody
+            return match(said._replace(shared_phone=True), known, self._listed)
+        return answer
+
+    def find_foreign_numbers(self, listed: Mapping[str, Mapping[str, str]]) -> set[str]:
+        """The row numbers of a list that must not be compared with the registered ones, as `Said` writes them.
+
+        `listed` holds names by community and number. One name that agrees does not show that it is the same list.
+        """
+        foreign: set[str] = set()
+        for path, names in listed.items():
+            counted = {f"{path}#{number}": names[number] for number in find_row_numbers(names)}
+            stored = {
+                number: name if any(one.name == name for one in there) else there[0].name
+                for number, name in counted.items()
+                if (there := self._candidates.numbered(number))
+            }
+            agreement = compare_names(counted, stored)
+            foreign |= counted.keys() if agreement.is_another_list else stored.keys() if agreement.same == 1 else set()
+        return foreign
 
     def only_others_at(self, path: str) -> bool:
         """Whether people were registered behind a door before this list, and none of them is on it."""

@@ -20,6 +20,7 @@ from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.fields import UNITS, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
+from mulin.project.imports.row_numbers import compare_names, find_row_numbers
 from mulin.project.spreadsheet import Sheet
 
 _KINDS = {name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
@@ -49,7 +50,8 @@ class _Row:
 class UnitsImport:
     """Checks a list of units, then writes it.
 
-    A unit is known by its code (代号), or by place and name: those that are there are corrected.
+    A unit is known by its code (代号), or by place and name: those that are there are corrected. A code that only
+    counts rows identifies a unit only when the list is the one that gave it.
     """
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
@@ -64,6 +66,11 @@ class UnitsImport:
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Every mistake of the list."""
         self._rows, self._seen = [], set()
+        lines = sheet.lines if "key" in mapped else ()
+        names = {tidy(line.cells[mapped["key"]].text): name_key(line.cells[mapped["name"]].text) for line in lines}
+        self._listed_names, self._row_numbers = set(names.values()), find_row_numbers(names)
+        stored = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
+        self._another_list = compare_names(names, stored).is_another_list
         return walk(sheet, UNITS, mapped, self._take, progress)
 
     def _place(self, text: str) -> Place:
@@ -95,6 +102,8 @@ class UnitsImport:
         answers = row.read("answers", None, _answers, row.text("answers"))
         if row.faults or kind is None or place is None:
             return ""
+        if key in self._row_numbers and not self._is_own_number(key, name, phone, place):
+            key = ""
         known = self._known(key, name, kind, place)
         key = known.key if known else key or f"{place.code}:{name_key(name)}"[:LONGEST_KEY]
         if key in self._seen or (known is None and key in self._by_key):
@@ -115,6 +124,20 @@ class UnitsImport:
         self._may(place)
         self._rows.append(unit)
         return "changed"
+
+    def _is_own_number(self, key: str, name: str, phone: str, place: Place) -> bool:
+        """Whether a row number is this unit's code. If not, the unit is known by its place and name."""
+        holder, wanted = self._by_key.get(key), name_key(name, LONGEST_NAME)
+        if (place.path, wanted) in self._by_name or self._another_list:
+            return False
+        if holder is None:
+            return True
+        if holder.name_key in self._listed_names:  # the rows were numbered anew
+            return False
+        if holder.name_key == wanted or (phone and phone == holder.phone):
+            return True
+        said = _("代号 %(key)s 是%(name)s的。改了名，请到“单位”里改；是另一家，请把代号空着。")
+        raise Wrong("key", said % {"key": key, "name": holder.title})
 
     def _known(self, key: str, name: str, kind: Kind, place: Place) -> Group | None:
         known = self._by_key.get(key) if key else self._by_name.get((place.path, name_key(name, LONGEST_NAME)))

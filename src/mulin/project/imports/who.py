@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
@@ -80,6 +80,7 @@ class Reader:
         self._homes: dict[tuple[str, ...], Home] = {}  # by the cells that name them: a household shares one
         self._by_building = False  # the list has buildings in a column of their own, or as headings
         self._by_floor = False  # it has floors in a column of their own
+        self.numbered: dict[str, dict[str, str]] = defaultdict(dict)  # the list's names, by community and number
         self._gone: dict[int, str] = {}  # by line, the words that say she died or moved away
 
     def survey(self, sheet: Sheet, mapped: Mapped) -> Listed:
@@ -95,7 +96,10 @@ class Reader:
             if said not in where:
                 place = self.atlas.called(said, tuple(COMMUNITIES))
                 where[said] = place.path if place else said
-            names.append(f"{where[said]}{name_key(line.cells[mapped['name']].text)}")
+            name = name_key(line.cells[mapped["name"]].text)
+            names.append(f"{where[said]}{name}")
+            if "source_key" in mapped:
+                self.numbered[where[said]][tidy(line.cells[mapped["source_key"]].text).removesuffix(".0")] = name
         if self.atlas.has_doors_without_entrance:
             self._note_entrances(sheet, mapped)
         telling = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]

@@ -1,0 +1,47 @@
+"""Numbers that only count the rows of a list. They identify a record within that list, and nowhere else."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
+
+_NUMBER = re.compile(r"(\D{0,6})(\d{1,5})")
+LONGEST = 4  # digits of a number that counts rows whatever stands around it
+
+
+def find_row_numbers(numbers: Iterable[str]) -> set[str]:
+    """The numbers that may only count rows: short ones, and those that run 1, 2, 3 behind the same letters.
+
+    >>> sorted(find_row_numbers(["7", "012", "A01", "A02", "B17", "20230017"]))
+    ['012', '7', 'A01', 'A02']
+    """
+    parts = {text: (found[1], int(found[2])) for text in numbers if (found := _NUMBER.fullmatch(text))}
+    seen = set(parts.values())
+    return {
+        text
+        for text, (letters, _count) in parts.items()
+        if (not letters and len(text) <= LONGEST) or {(letters, 1), (letters, 2)} <= seen
+    }
+
+
+class Agreement(NamedTuple):
+    """How many rows have the name that is stored under their number, and how many have another."""
+
+    same: int
+    different: int
+
+    @property
+    def is_another_list(self) -> bool:
+        """Whether the stored numbers come from another list than this one."""
+        return self.different > 0 and self.different >= self.same
+
+
+def compare_names(listed: Mapping[str, str], stored: Mapping[str, str]) -> Agreement:
+    """Compare the names of a list with the stored ones, both by row number.
+
+    >>> compare_names({"1": "甲", "2": "丙", "3": "丁"}, {"1": "甲", "2": "乙"})
+    Agreement(same=1, different=1)
+    """
+    same = [name == stored[number] for number, name in listed.items() if number in stored]
+    return Agreement(sum(same), len(same) - sum(same))
