@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 import unicodedata
 from contextlib import suppress
+from dataclasses import dataclass
 from ipaddress import IPv6Address
-from urllib.parse import SplitResult, urlsplit
+from urllib.parse import parse_qsl, unquote, urlsplit
 
 from django.core.exceptions import ImproperlyConfigured
 
@@ -45,15 +46,60 @@ def _host(typed: str) -> str:
     )
 
 
-def database_url(url: str) -> SplitResult:
+@dataclass(frozen=True)
+class DatabaseAddress:
+    """A PostgreSQL address. `host` and `port` are lists with commas, as libpq takes them."""
+
+    name: str
+    user: str
+    password: str
+    host: str
+    port: str
+    schema: str
+    options: dict[str, str]  # libpq's other connection parameters
+
+
+def database_url(url: str) -> DatabaseAddress:
     """The parts of a PostgreSQL address. The refusal quotes none of it: any part may be a piece of the password."""
     with suppress(ValueError):
         parts = urlsplit(url)
-        cut_password = "@" in parts.path + parts.fragment or ("@" in parts.query and not parts.path)
-        if parts.scheme in {"postgres", "postgresql"} and parts.port != 0 and not cut_password:
-            return parts
+        query = dict(parse_qsl(parts.query, keep_blank_values=True))
+        schema, unusable = query.pop("schema", ""), _find_unusable_options(query)
+        cut_password = "@" in parts.path + parts.fragment or ("@" in parts.query and (unusable or not parts.path))
+        servers = [urlsplit(f"//{one}") for one in parts.netloc.rpartition("@")[2].split(",")]
+        ports = [server.port for server in servers]
+        if parts.scheme in {"postgres", "postgresql"} and 0 not in ports and not cut_password:
+            if unusable:
+                raise ImproperlyConfigured(
+                    f"DATABASE_URL 里的选项 {'、'.join(unusable)} 不认识或者不能用，请改正或者去掉。\n"
+                    f"Unknown or unsupported option in DATABASE_URL: {', '.join(unusable)}. Correct or remove it."
+                )
+            options = {name: value for name, value in query.items() if value}
+            return DatabaseAddress(
+                name=parts.path.lstrip("/"),
+                user=unquote(parts.username or ""),
+                password=options.pop("password", unquote(parts.password or "")),
+                host=options.pop("host", ",".join(unquote(server.hostname or "") for server in servers)),
+                port=options.pop("port", ",".join(str(port or "") for port in ports) if any(ports) else ""),
+                schema=schema,
+                options=options,
+            )
     raise ImproperlyConfigured(
         "DATABASE_URL 看不懂，要像这样写： postgresql://user:…@host:port/name ；“…”是密码，"
         "里面的 # / ? 要写成 %23 %2F %3F。\n"
         "DATABASE_URL cannot be read; write it like the line above, with special characters of the password encoded."
     )
+
+
+def _find_unusable_options(query: dict[str, str]) -> list[str]:
+    """The options that libpq does not know, or that Mulin cannot honour.
+
+    Drills and migrations read the database and the role from the address itself, and the schema from `schema`. A secret
+    other than the password would stand in the command line of `pg_dump`.
+    """
+    from psycopg.pq import Conninfo  # noqa: PLC0415 - an installation on SQLite need not load it
+
+    plain = {option.keyword.decode() for option in Conninfo.get_defaults() if not option.dispchar}
+    usable = (plain | {"password"}) - {"dbname", "user"}
+    found = [name for name in query if name not in usable]
+    return [*found, "options=…search_path"] if "search_path" in query.get("options", "") else found

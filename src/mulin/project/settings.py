@@ -11,7 +11,7 @@ MULIN_SMS_*, MULIN_WECHAT_*  the accounts of MULIN_SMS=aliyun and MULIN_WECHAT=o
 MULIN_ICP, MULIN_POLICE  the filing numbers at the foot of every page
 MULIN_FILMS       the folder from which the proxy serves /films/; empty (default): lessons show no film
 MULIN_MIGRATE_URL the same database for the role that owns the tables; only `migrate` and `restore` use it
-DATABASE_URL      postgresql://user:password@host:port/name?schema=...; default SQLite in MULIN_HOME
+DATABASE_URL      postgresql://user:password@host:port/name?schema=...&sslmode=...; default SQLite in MULIN_HOME
 """
 
 from __future__ import annotations
@@ -19,7 +19,6 @@ from __future__ import annotations
 import os
 from pathlib import Path
 from typing import Any
-from urllib.parse import parse_qs, unquote
 
 from csp.constants import NONE, SELF
 from django.core.exceptions import ImproperlyConfigured
@@ -77,34 +76,33 @@ def database(url: str) -> dict[str, Any]:
             # a file, not memory: live servers and threads of the tests share it
             "TEST": {"NAME": str(HOME / "test.sqlite3")},
         }
-    parts = addresses.database_url(url)
-    query = {key: values[-1] for key, values in parse_qs(parts.query).items()}
+    address = addresses.database_url(url)
     try:
-        schema = schemas.check(query["schema"]) if query.get("schema") else ""
+        schema = schemas.check(address.schema) if address.schema else ""
     except schemas.BadSchema as error:
         raise ImproperlyConfigured(f"DATABASE_URL: {error}") from error
+    server_settings = (
+        # a page asks many small questions: to compile one, or to call others to help, takes longer than to answer it
+        "-c jit=off -c max_parallel_workers_per_gather=0",
+        "-c lock_timeout=20s",  # as long as SQLite waits for its lock: then the page says so
+        f"-c search_path={schema}" if schema else "",
+        address.options.get("options", ""),
+    )
     return {
         "ENGINE": "django.db.backends.postgresql",
-        "NAME": parts.path.lstrip("/"),
-        "USER": unquote(parts.username or ""),
-        "PASSWORD": unquote(parts.password or ""),
-        "HOST": query.get("host", parts.hostname or ""),
-        "PORT": str(parts.port or ""),
+        "NAME": address.name,
+        "USER": address.user,
+        "PASSWORD": address.password,
+        "HOST": address.host,
+        "PORT": address.port,
         "CONN_MAX_AGE": 600,
         "CONN_HEALTH_CHECKS": True,
-        # a page asks many small questions: to compile one, or to call others to help, takes longer than to answer it
         "OPTIONS": {
             "connect_timeout": 10,
             "application_name": f"mulin {schema}".strip(),  # tells the streets of one server apart
-            "options": " ".join(
-                f"-c {name}"
-                for name in (
-                    "jit=off",
-                    "max_parallel_workers_per_gather=0",
-                    "lock_timeout=20s",  # as long as SQLite waits for its lock: then the page says so
-                    *([f"search_path={schema}"] if schema else []),
-                )
-            ),
+            **({"target_session_attrs": "read-write"} if "," in address.host else {}),  # libpq would take a standby
+            **address.options,
+            "options": " ".join(filter(None, server_settings)),
         },
     }
 

@@ -145,13 +145,13 @@ def tool(name: str) -> str:
     return found
 
 
-def where(entry: dict[str, Any], name: str = "") -> list[str]:
-    """The options with which a tool finds the database."""
-    options = [f"--dbname={name or entry['NAME']}", "--no-password"]
-    for option, key in (("host", "HOST"), ("port", "PORT"), ("username", "USER")):
-        if entry.get(key):
-            options.append(f"--{option}={entry[key]}")
-    return options
+def where(entry: dict[str, Any]) -> list[str]:
+    """The options with which a tool finds the database, and connects to it as Django does."""
+    from psycopg.conninfo import make_conninfo  # noqa: PLC0415 - an installation on SQLite need not load it
+
+    named = {"dbname": entry["NAME"], "host": entry["HOST"], "port": entry["PORT"], "user": entry["USER"]}
+    named |= entry["OPTIONS"] | {"application_name": ""}  # a restore finds its own tool by PGAPPNAME
+    return [f"--dbname={make_conninfo(**{key: value for key, value in named.items() if value})}", "--no-password"]
 
 
 def with_password(entry: dict[str, Any]) -> dict[str, str]:
