@@ -8,6 +8,7 @@ import pytest
 from django.test import Client
 
 from mulin.core.records import checks
+from tests.apps.collective.cooperative import Cooperative
 from tests.apps.collective.village import Village
 from tests.browsers import signed_in
 from tests.world import World, build
@@ -21,6 +22,11 @@ def world(db: None) -> World:
 @pytest.fixture
 def village(world: World) -> Village:
     return Village()
+
+
+@pytest.fixture
+def coop(world: World) -> Cooperative:
+    return Cooperative(world.gh)
 
 
 @pytest.fixture

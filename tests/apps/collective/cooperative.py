@@ -1,0 +1,74 @@
+"""Bare books on fixed days, for tests that write their dates out."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from itertools import count
+from typing import Any
+from zoneinfo import ZoneInfo
+
+from mulin.apps.collective.actions import assets, books, contracts, members, statements
+from mulin.apps.collective.models import KINDS, Asset, Contract, Stake, Statement
+from mulin.core.gate import SYSTEM
+from mulin.core.people.actions import add_person
+from mulin.core.places.models import Place
+from mulin.core.records import money
+
+iso = date.fromisoformat
+OPENED = "2026-01-10"
+PAPER = b"%PDF-1.4 %%EOF"
+
+
+def moment(day: str) -> datetime:
+    """Half past midnight in Shanghai, when it is still the day before in UTC."""
+    return datetime.fromisoformat(f"{day}T00:30").replace(tzinfo=ZoneInfo("Asia/Shanghai"))
+
+
+def at(day: str) -> dict[str, Any]:
+    return {"by": SYSTEM, "now": moment(day)}
+
+
+class Cooperative:
+    """Books that were opened on 10 January 2026 and hold nothing yet."""
+
+    def __init__(self, place: Place, name: str = "合作社") -> None:
+        self.place, self._numbers = place, count(1)
+        self.books = books.open_books(place=place, kind="collective", name=name, **at(OPENED))
+
+    def asset(self, kind: str = "shop", area: int = 50_00) -> Asset:
+        row = Asset(name=f"资产{next(self._numbers)}", kind=kind, area=area)
+        assets.list_assets(books=self.books, rows=[row], **at(OPENED))
+        return row
+
+    def lease(self, first="2026-01-01", last="2026-12-31", *, of=None, on=OPENED, **terms: Any) -> Contract:
+        """Signed before the books began, at 3,000 yuan a quarter, unless `terms` say otherwise."""
+        usual = {"tenant": "荷香商店", "yearly": 12_000_00, "months": 3, "ground": "before", "signed_on": iso(OPENED)}
+        row = Contract(starts_on=iso(first), ends_on=iso(last), **usual | terms)
+        contracts.write(books=self.books, contracts=[(row, of or [self.asset()])], **at(on))
+        return row
+
+    def draft(self, first: str, last: str, **more: Any) -> Contract:
+        return self.lease(first, last, ground="resolution", signed_on=None, **more)
+
+    def pay(self, row: Contract, due: str, fen: int, on: str = "2026-01-15") -> None:
+        contracts.pay(contract=row, due=iso(due), fen=fen, on=iso(on), **at(on))
+        row.refresh_from_db()
+
+    def record(self, kind: str, fen: int, day: str) -> str:
+        """Write a line of money; gives its uuid."""
+        books.record(books=self.books, sums=[money.Sum(kind, fen, iso(day), KINDS[kind].incoming)], **at(day))
+        return str(self.books.thread.money.latest("pk").uuid)
+
+    def member(self, name: str, shares: int = 100, since: str = OPENED, born: int | None = 1960) -> Stake:
+        person = add_person(name=name, place=self.place, birth_year=born, **at(OPENED))
+        row = Stake(person=person, name=name, shares=shares, starts_on=iso(since), why="股改")
+        members.admit(books=self.books, rows=[row], **at(OPENED))
+        return row
+
+    def statement(self, first: str, last: str, on: str) -> Statement:
+        return statements.of_account(books=self.books, first=iso(first), last=iso(last), **at(on))
+
+    def post(self, row: Statement, day: str, on: str = "") -> Statement:
+        statements.post(statement=row, on=iso(day), where="公开栏", photo=PAPER, **at(on or day))
+        self.books.refresh_from_db()
+        return row

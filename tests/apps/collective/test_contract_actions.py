@@ -1,0 +1,266 @@
+"""The days and sums that writing, signing, paying and ending a contract accept, and the nearest that they refuse."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from mulin.apps.collective import board, queries
+from mulin.apps.collective.actions import assets, books, contracts
+from mulin.apps.collective.models import Contract, LocalRule
+from mulin.core.refusals import Refusal
+from tests.apps.collective.cooperative import OPENED, PAPER, at, iso
+
+
+def unsaved(first, last, yearly=12_000_00, months=3):
+    return Contract(starts_on=iso(first), ends_on=iso(last), yearly=yearly, months=months)
+
+
+def owed(row, day):
+    return queries.owed(row, queries.paid(row), iso(day))
+
+
+@pytest.mark.parametrize(
+    ("months", "paid_through", "expected"),
+    [
+        (3, None, "2026-08-20"),
+        (3, "2026-03-31", "2026-03-31"),
+        (3, "2026-04-01", "2026-04-01"),
+        (3, "2026-06-30", "2026-06-30"),
+        (12, "2026-12-31", "2026-12-31"),
+        (0, "2027-12-31", "2027-12-31"),
+    ],
+)
+def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, paid_through, expected):
+    row = unsaved("2025-01-01", "2027-12-31", months=months)
+    assert contracts.counted_from(row, paid_through and iso(paid_through), iso("2026-08-20")) == iso(expected)
+
+
+@pytest.mark.parametrize(
+    ("months", "paid_through", "offered"),
+    [
+        (3, "2026-04-02", "2026年3月31日或2026年6月30日"),
+        (3, "2026-06-29", "2026年3月31日或2026年6月30日"),
+        (12, "2026-12-30", "2025年12月31日或2026年12月31日"),
+        (0, "2027-12-30", "2024年12月31日或2027年12月31日"),
+    ],
+)
+def test_paid_through_the_middle_of_a_period_is_refused_with_both_its_ends(months, paid_through, offered):
+    with pytest.raises(Refusal, match=offered):
+        contracts.counted_from(unsaved("2025-01-01", "2027-12-31", months=months), iso(paid_through), iso("2026-08-20"))
+
+
+@pytest.mark.parametrize(
+    ("last", "yearly", "small_fen", "small"),
+    [
+        ("2027-12-31", 2500_00, 5000_00, True),
+        ("2027-12-31", 2500_00, 4999_99, False),
+        ("2028-01-01", 1_00, 5000_00, False),
+        ("2026-12-31", 0, 0, False),
+    ],
+)
+def test_a_contract_is_small_by_its_whole_rent_and_its_term(last, yearly, small_fen, small):
+    rule = LocalRule(small_fen=small_fen, small_years=2)
+    assert contracts.is_small(unsaved("2026-01-01", last, yearly), rule) is small
+
+
+def test_the_limits_of_a_term(coop):
+    for accepted, refused, why in (
+        (("2026-01-01", "2026-01-02"), ("2026-01-01", "2026-01-01"), "要在开始的日子以后"),
+        (("1950-01-01", "1950-12-31"), ("1949-12-31", "1950-12-31"), "要在开始的日子以后"),
+        (("2026-01-01", "2126-12-31"), ("2026-01-01", "2127-01-01"), "核对起止的年份"),
+    ):
+        with pytest.raises(Refusal, match=why):
+            coop.lease(*refused)
+        assert coop.lease(*accepted).state == "signed"
+    with pytest.raises(Refusal, match="最晚到2046年4月30日"):
+        coop.draft("2026-05-01", "2046-05-01")
+    assert coop.draft("2026-05-01", "2046-04-30").state == "draft"
+
+
+def test_a_rise_that_leads_to_an_absurd_rent_is_refused(coop):
+    with pytest.raises(Refusal, match="大得不像话"):
+        coop.lease("2026-01-01", "2027-12-31", yearly=5 * 10**14, rise=10_000)
+    assert coop.lease("2026-01-01", "2027-12-31", yearly=5 * 10**14 - 1, rise=10_000).state == "signed"
+
+
+def test_an_old_contract_was_signed_by_the_day_the_books_were_opened(coop):
+    for first, signed_on in (("2026-01-01", iso("2026-01-11")), ("2026-01-11", None)):
+        with pytest.raises(Refusal, match="从2026年1月10日起记账"):
+            coop.lease(first, signed_on=signed_on)
+    for first, signed_on in (("2026-03-01", iso("2026-01-10")), ("2026-01-10", None)):
+        assert coop.lease(first, signed_on=signed_on).state == "signed"
+
+
+def test_two_leases_of_an_asset_share_only_the_day_of_handover(coop):
+    shop = [coop.asset()]
+    coop.lease("2025-01-01", "2025-12-31", of=shop)
+    for first, last in (("2024-01-01", "2025-01-02"), ("2025-12-30", "2026-12-31"), ("2025-03-01", "2025-04-01")):
+        with pytest.raises(Refusal, match="同一段时间租给了两家"):
+            coop.lease(first, last, of=shop)
+    coop.lease("2024-01-01", "2025-01-01", of=shop)
+    coop.lease("2025-12-31", "2026-12-31", of=shop)
+    assert shop[0].contracts.count() == 3
+
+
+def test_a_lease_has_the_area_of_all_its_assets_only_if_each_has_one(coop):
+    for held, expected in (
+        ([("shop", 50_00), ("shop", 30_50)], ("shop", 80_50)),
+        ([("shop", 50_00), ("land", 30_50)], ("", 80_50)),
+        ([("shop", 50_00), ("shop", 0)], ("shop", 0)),
+    ):
+        row = coop.lease(of=[coop.asset(*one) for one in held])
+        assert (row.kind, row.area) == expected
+
+
+def sign(row, signed_on, starts_on, **minutes):
+    contracts.sign(
+        contract=row, signed_on=iso(signed_on), starts_on=iso(starts_on), paper=PAPER, **minutes, **at("2026-03-20")
+    )
+
+
+def test_a_contract_is_signed_and_begins_no_earlier_than_it_was_allowed(coop):
+    row = coop.draft("2026-03-05", "2027-03-04")
+    Contract.objects.update(in_force_on=iso("2026-03-10"))
+    for signed_on, starts_on, why in (
+        ("2026-03-09", "2026-03-10", "不能早于2026年3月10日"),
+        ("2026-03-10", "2026-03-09", "不能早于2026年3月10日"),
+        ("2026-03-10", "2026-03-04", "不能比草案上写的更早"),
+        ("2026-03-21", "2026-03-10", "不能在将来"),
+    ):
+        with pytest.raises(Refusal, match=why):
+            sign(row, signed_on, starts_on)
+    assert Contract.objects.get().next_due is None
+    sign(row, "2026-03-10", "2026-03-10")
+    days = Contract.objects.values_list("signed_on", "starts_on", "next_due", "ends_on").get()
+    assert list(map(str, days)) == ["2026-03-10", "2026-03-10", "2026-03-10", "2027-03-04"]
+
+
+def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
+    books.set_rule(starts_on=iso("2026-03-20"), small_fen=12_000_00, source="县里的办法", **at(OPENED))
+    row = coop.draft("2026-03-20", "2027-03-19")
+    for signed_on, minutes_on, why in (
+        ("2026-03-20", "2026-03-21", "哪天开的会"),
+        ("2026-03-19", "2026-03-20", "倒签"),
+    ):
+        with pytest.raises(Refusal, match=why):
+            sign(row, signed_on, "2026-03-20", minutes="第 7 页", minutes_on=iso(minutes_on))
+    sign(row, "2026-03-20", "2026-03-20", minutes="第 7 页", minutes_on=iso("2026-03-20"))
+    assert (row.state, row.ground, row.decided_on) == ("signed", "minutes", iso("2026-03-20"))
+
+
+def test_rent_is_owed_from_its_due_day_until_the_last_fen_has_come(coop):
+    row = coop.lease()
+    assert [owed(row, day) for day in ("2025-12-31", "2026-01-01", "2026-03-31", "2026-04-01")] == [
+        0,
+        3000_00,
+        3000_00,
+        6000_00,
+    ]
+    coop.pay(row, "2026-01-01", 1000_00)
+    coop.pay(row, "2026-01-01", 1999_99)
+    assert (row.next_due, owed(row, "2026-04-01")) == (iso("2026-01-01"), 3000_01)
+    coop.pay(row, "2026-01-01", 1)
+    assert (row.next_due, owed(row, "2026-03-31"), owed(row, "2026-04-01")) == (iso("2026-04-01"), 0, 3000_00)
+    with pytest.raises(Refusal, match="已经交清了"):
+        coop.pay(row, "2026-01-01", 1)
+    with pytest.raises(Refusal, match="没有租金到期"):
+        coop.pay(row, "2026-04-02", 1)
+
+
+def test_rent_paid_for_a_later_period_leaves_the_earlier_one_owed(coop):
+    row = coop.lease()
+    coop.pay(row, "2026-04-01", 3000_00)
+    assert (row.next_due, owed(row, "2026-01-15"), owed(row, "2026-07-01")) == (iso("2026-01-01"), 3000_00, 6000_00)
+
+
+def test_payments_written_together_count_against_each_other(coop):
+    row, other, due = coop.lease(), coop.lease(), iso("2026-01-01")
+
+    def pay(*sums):
+        payments = [(lease, due, fen, due, "", None) for lease, fen in sums]
+        contracts.pay_all(books=coop.books, payments=payments, **at(OPENED))
+
+    with pytest.raises(Refusal, match="已经交清了"):
+        pay((row, 1000_00), (row, 2000_00), (row, 1))
+    pay((row, 1000_00), (other, 500_00), (row, 2000_00))
+    assert queries.paid_by_thread(coop.books) == {row.thread_id: {due: 3000_00}, other.thread_id: {due: 500_00}}
+    assert [str(one.next_due) for one in Contract.objects.order_by("pk")] == ["2026-04-01", "2026-01-01"]
+
+
+def test_cancelled_rent_is_owed_again(coop):
+    row = coop.lease(months=12)
+    coop.pay(row, "2026-01-01", 12_000_00)
+    assert (row.next_due, owed(row, "2027-06-01")) == (None, 0)
+    contracts.counter(contract=row, line=str(row.thread.money.get().uuid), why="记错了", **at("2026-02-01"))
+    row.refresh_from_db()
+    assert (row.next_due, owed(row, "2027-06-01")) == (iso("2026-01-01"), 12_000_00)
+
+
+def test_only_rent_that_is_followed_here_is_owed(coop):
+    followed = [coop.lease(counts_from=iso(day)) for day in ("2026-04-01", "2026-04-02")]
+    farmed, draft = coop.lease(of=[coop.asset("land")], ground="households"), coop.draft("2026-01-01", "2026-12-31")
+    assert [owed(row, "2026-12-31") for row in (*followed, farmed, draft)] == [9000_00, 6000_00, 0, 0]
+
+
+def end(row, last, today):
+    contracts.end(contract=row, on=iso(last), why="退租", **at(today))
+
+
+def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
+    for accepted, refused, why in (
+        ("2026-12-30", "2026-12-31", "租期以内"),
+        ("2026-05-15", "2026-05-14", "最多往回写一个月"),
+    ):
+        row = coop.lease()
+        with pytest.raises(Refusal, match=why):
+            end(row, refused, "2026-06-15")
+        end(row, accepted, "2026-06-15")
+        assert row.ends_on == iso(accepted)
+    row = coop.lease(yearly=365_00, months=12)
+    end(row, "2026-01-01", "2026-01-15")
+    assert owed(row, "2027-01-01") == 1_00
+
+
+def test_an_early_end_charges_the_last_period_by_its_days(coop):
+    row = coop.lease()
+    coop.pay(row, "2026-01-01", 3000_00)
+    end(row, "2026-04-13", "2026-04-13")  # 13 of 91 days
+    assert owed(row, "2027-01-01") == 428_57
+    end(row, "2026-03-31", "2026-04-13")
+    assert Contract.objects.get().next_due is None
+
+
+def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
+    row = coop.lease()
+    coop.pay(row, "2026-04-01", 3000_00)
+    end(row, "2026-04-13", "2026-04-13")
+    (shown,) = board.leases(coop.books, iso("2026-08-01"))
+    assert (shown["owed"], shown["paid"]) == (3000_00, 3000_00)
+
+
+def test_a_keeper_drops_her_own_lease_only_in_the_week_after_listing_it(coop, world):
+    row, hers = coop.lease(), {"by": replace(world.clerk, name="荷香商店")}
+    with pytest.raises(Refusal, match="别人来记"):
+        contracts.drop(contract=row, why="录错了", **at("2026-01-18") | hers)
+    contracts.drop(contract=row, why="录错了", **at("2026-01-17") | hers)
+    assert (row.state, row.next_due) == ("dropped", None)
+
+
+def test_a_lease_with_one_fen_of_rent_on_it_cannot_be_dropped(coop):
+    row = coop.lease()
+    coop.pay(row, "2026-01-01", 1)
+    with pytest.raises(Refusal, match="不能作废"):
+        contracts.drop(contract=row, why="录错了", **at("2026-01-15"))
+
+
+def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
+    shop = coop.asset()
+    coop.lease(of=[shop], last="2026-06-30")
+    gone = {"books": coop.books, "assets": [shop], "state": "gone", "note": "拆了"}
+    with pytest.raises(Refusal, match="没有到期"):
+        assets.answer(**gone, **at("2026-06-30"))
+    assets.answer(**gone, **at("2026-07-01"))
+    with pytest.raises(Refusal, match="已经处置"):
+        coop.draft("2026-08-01", "2027-07-31", of=[shop])

@@ -1,0 +1,88 @@
+"""From and until which day a stake holds, who has a vote, and how long a bank account is kept."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.collective import personal_data, queries
+from mulin.apps.collective.actions import deciding, members
+from mulin.apps.collective.models import Stake
+from mulin.core.refusals import Refusal
+from tests.apps.collective.cooperative import at, iso, moment
+
+
+def shares_on(day):
+    return [one.shares for one in queries.on(Stake.objects.all(), iso(day))]
+
+
+@pytest.mark.parametrize(
+    ("typed", "digits"), [("", ""), ("1234 5678", "12345678"), ("１２-" + "3" * 30, "12" + "3" * 30)]
+)
+def test_an_account_has_8_to_32_digits(typed, digits):
+    assert members.account_number(typed) == digits
+
+
+@pytest.mark.parametrize("typed", ["1234567", "1" * 33, "12345678X"])
+def test_any_other_account_is_refused(typed):
+    with pytest.raises(Refusal, match="8 到 32 位"):
+        members.account_number(typed)
+
+
+def test_a_changed_stake_holds_from_the_next_day(coop):
+    members.change(stake=coop.member("荷大", 100, since="2026-02-01"), shares=250, why="继承", **at("2026-03-31"))
+    assert [shares_on(day) for day in ("2026-01-31", "2026-02-01", "2026-03-31", "2026-04-01")] == [
+        [],
+        [100],
+        [100],
+        [250],
+    ]
+
+
+def test_changing_a_stake_that_has_not_begun_does_not_bring_it_forward(coop):
+    members.change(stake=coop.member("荷大", 100, since="2026-06-01"), shares=250, why="写错了", **at("2026-03-31"))
+    assert [shares_on(day) for day in ("2026-05-31", "2026-06-01")] == [[], [250]]
+
+
+def test_a_membership_ends_between_its_first_day_and_today(coop):
+    leaving = {"reason": "left", "why": "申请书", **at("2026-03-31")}
+    for accepted, refused in (("2026-02-01", "2026-01-31"), ("2026-03-31", "2026-04-01")):
+        stake = coop.member(f"到{accepted}", since="2026-02-01")
+        with pytest.raises(Refusal, match="终止的日子"):
+            members.end(stake=stake, on=iso(refused), **leaving)
+        members.end(stake=stake, on=iso(accepted), **leaving)
+    days = {"2026-02-01": 2, "2026-02-02": 1, "2026-03-31": 1, "2026-04-01": 0}
+    assert {day: len(shares_on(day)) for day in days} == days
+
+
+def test_a_former_member_returns_the_day_after_her_last_at_the_earliest(coop):
+    first = coop.member("荷大")
+    members.end(stake=first, on=iso("2026-03-31"), reason="left", why="申请书", **at("2026-03-31"))
+
+    def admit(day):
+        row = Stake(person=first.person, name="荷大", shares=300, starts_on=iso(day), why="重新确认")
+        members.admit(books=coop.books, rows=[row], **at("2026-04-10"))
+
+    with pytest.raises(Refusal, match="已经在成员名单上"):
+        admit("2026-03-31")
+    admit("2026-04-01")
+    assert shares_on("2026-04-01") == [300]
+
+
+def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked(coop):
+    for name, born in (("十九岁", 2007), ("今年十八", 2008), ("不知哪年生", None)):
+        coop.member(name, born=born)
+    coop.member("以后加入", since="2027-01-01")
+
+    def voters(day):
+        return [one.name for one in deciding.adults(str(coop.books.group.uuid), iso(day))]
+
+    assert voters("2026-12-31") == ["十九岁", "不知哪年生"]
+    assert voters("2027-01-01") == ["十九岁", "今年十八", "不知哪年生", "以后加入"]
+
+
+def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
+    gone, _stays = coop.member("荷大"), coop.member("荷二")
+    Stake.objects.update(account="12345678")
+    members.end(stake=gone, on=iso("2026-01-31"), reason="left", why="申请书", **at("2026-03-31"))
+    due = [personal_data._old_accounts(moment(day), personal_data.ACCOUNT_DAYS) for day in ("2028-01-31", "2028-02-01")]
+    assert [list(rows) for rows in due] == [[], [gone]]

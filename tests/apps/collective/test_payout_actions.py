@@ -1,0 +1,110 @@
+"""How much a plan may share out, whose stakes count, and when it is paid."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.collective import board
+from mulin.apps.collective.actions import members, payouts
+from mulin.apps.collective.actions.transaction import keeping
+from mulin.core.refusals import Refusal
+from tests.apps.collective.cooperative import OPENED, at, iso
+
+
+@pytest.fixture
+def funded(coop):
+    """1,000 yuan and one member with one share."""
+    coop.record("opening", 1000_00, OPENED)
+    coop.member("荷大")
+    return coop
+
+
+def plan(coop, fen, pay_on="2026-03-01", **funds):
+    return payouts.plan(books=coop.books, title="分配", fen=fen, pay_on=iso(pay_on), **funds, **at("2026-03-01"))
+
+
+def decide(row):
+    """Voted on 1 April, in force on 16 April."""
+    with keeping(row.books, row, **at("2026-04-16")) as held:
+        row.decided_on, row.in_force_on = iso("2026-04-01"), iso("2026-04-16")
+        payouts.share(held, row)
+        held.save(row, "allowed")
+    return row
+
+
+def balance(coop):
+    return board.account(coop.books, iso(OPENED), iso("2026-12-31"))["closing"]
+
+
+def test_a_plan_takes_no_more_than_is_there(funded):
+    funded.record("tax", 100_00, "2026-03-01")
+    with pytest.raises(Refusal, match=r"只有 900\.00 元"):
+        plan(funded, 900_01, reserve=500_00)
+    assert plan(funded, 900_00).shared == 900_00
+
+
+def test_plans_that_wait_hold_their_money_and_dropped_or_paid_ones_do_not(funded):
+    plan(funded, 100_00, reserve=30_00)
+    decide(plan(funded, 200_00))
+    payouts.withdraw(payout=plan(funded, 50_00), why="不分了", **at("2026-03-01"))
+    payouts.pay(payout=decide(plan(funded, 400_00, reserve=10_00)), on=iso("2026-04-16"), **at("2026-04-16"))
+    with pytest.raises(Refusal, match=r"只有 310\.00 元"):
+        payouts.plan(books=funded.books, title="再分", fen=310_01, pay_on=iso("2026-05-01"), **at("2026-05-01"))
+
+
+def test_the_funds_leave_at_least_a_fen_to_share(funded):
+    with pytest.raises(Refusal, match="没有剩下可分的"):
+        plan(funded, 100_00, reserve=60_00, welfare=40_00)
+    assert plan(funded, 100_00, reserve=60_00, welfare=39_99).shared == 1
+
+
+def test_a_plan_is_paid_today_at_the_earliest(funded):
+    with pytest.raises(Refusal, match="不能在过去"):
+        plan(funded, 100_00, pay_on="2026-02-28")
+    assert plan(funded, 100_00, pay_on="2026-03-01").state == "draft"
+
+
+def test_a_plan_needs_a_member_on_its_day(coop):
+    coop.record("opening", 1000_00, OPENED)
+    coop.member("明天才算", since="2026-03-02")
+    with pytest.raises(Refusal, match="还没有登记成员"):
+        plan(coop, 100_00)
+
+
+def test_the_stakes_on_the_day_of_the_vote_share_and_the_first_entered_wins_a_tie(funded):
+    funded.member("当天加入", since="2026-04-01")
+    funded.member("次日加入", since="2026-04-02")
+    for name, last in (("前一天终止", "2026-03-31"), ("当天终止", "2026-04-01")):
+        members.end(stake=funded.member(name), on=iso(last), reason="left", why="申请书", **at("2026-04-10"))
+    for name, day in (("前一天改的", "2026-03-31"), ("当天改的", "2026-04-01")):
+        members.change(stake=funded.member(name), shares=200, why="继承", **at(day))
+    row = decide(plan(funded, 700_02, reserve=70_00, welfare=30_00))
+    assert dict(row.portions.values_list("stake__name", "fen")) == {
+        "荷大": 100_01,
+        "当天加入": 100_00,
+        "当天终止": 100_00,
+        "前一天改的": 200_01,
+        "当天改的": 100_00,
+    }
+    assert (row.state, row.members, row.shares, row.odd) == ("decided", 5, 600, 2)
+
+
+def test_the_payment_is_dated_from_the_day_in_force_and_leaves_the_funds_in_the_account(funded):
+    row = decide(plan(funded, 700_00, reserve=70_00, welfare=30_00))
+    for day, why in (("2026-04-15", "不能早于决议生效的2026年4月16日"), ("2026-04-21", "还没到")):
+        with pytest.raises(Refusal, match=why):
+            payouts.pay(payout=row, on=iso(day), **at("2026-04-20"))
+    payouts.pay(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
+    (shown,) = board.whole(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))["payouts"]
+    assert (shown["state"], shown["day"], shown["fen"], balance(funded)) == ("paid", "2026-04-16", 600_00, 400_00)
+    with pytest.raises(Refusal, match="只发一次"):
+        payouts.pay(payout=row, on=iso("2026-04-20"), **at("2026-04-20"))
+
+
+def test_a_payment_written_by_mistake_returns_to_the_account_each_time(funded):
+    row = decide(plan(funded, 700_00))
+    for _time in range(2):
+        payouts.pay(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
+        assert balance(funded) == 300_00
+        payouts.withdraw(payout=row, why="还没有发", **at("2026-04-21"))
+        assert (row.state, row.portions.get().fen, balance(funded)) == ("decided", 700_00, 1000_00)

@@ -1,0 +1,144 @@
+"""The sums that are worked out when the board is put into words."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.apps.collective import paper, wording
+from mulin.apps.collective.models import Payout, Portion, Stake
+
+LEASE = {
+    "number": "HT-1",
+    "what": "一号店面",
+    "tenant": "荷香商店",
+    "insider": "",
+    "found": "",
+    "state": "signed",
+    "ground": "before",
+    "revoked": False,
+    "starts_on": "2026-01-01",
+    "ends_on": "2028-12-31",
+    "counts_from": "",
+    "day": "2026-06-15",
+    "yearly": 12_000_00,
+    "months": 3,
+    "rise": 0,
+    "rise_years": 1,
+    "price": 240_00,
+    "usual": 300_00,
+    "others": 2,
+    "long": False,
+    "too_long": False,
+    "owed": 0,
+    "paid": 0,
+}
+PAYOUT = Payout(
+    title="年度分配",
+    fen=90_000_03,
+    reserve=7000_00,
+    welfare=3000_00,
+    pay_on=date(2026, 7, 1),
+    decided_on=date(2026, 6, 1),
+    members=4,
+    shares=3550,
+    odd=3,
+)
+
+
+@pytest.mark.parametrize(
+    ("fen", "said"),
+    [
+        (0, "0.00"),
+        (5, "0.05"),
+        (99, "0.99"),
+        (100, "1.00"),
+        (1_234_567_89, "1,234,567.89"),
+        (-1, "−0.01"),
+        (-150, "−1.50"),
+    ],
+)
+def test_a_sum_is_shown_to_the_fen(fen, said):
+    assert wording.yuan(fen) == f"{said} 元"
+
+
+@pytest.mark.parametrize(
+    ("hundredths", "said"),
+    [(0, ""), (600_00, "600 平方米（0.9 亩）"), (49_99, "49.99 平方米（0.07 亩）"), (50_00, "50 平方米（0.08 亩）")],
+)
+def test_an_area_is_shown_in_mu_as_well(hundredths, said):
+    assert wording.area(hundredths) == said
+
+
+@pytest.mark.parametrize(
+    ("facts", "warnings"),
+    [
+        ({"price": 200_01}, []),
+        ({"price": 200_00}, ["租金低：单价只有附近的 67%。"]),
+        ({"price": 100_00, "long": True}, ["租期长，租金低：单价只有附近的 33%。"]),
+        ({"long": True}, []),
+        ({"price": None}, []),
+        ({"usual": 0, "others": 0}, []),
+        ({"owed": 1}, ["欠租一个月以上。"]),
+        ({"too_long": True}, ["租期超过二十年，超过的部分无效（《民法典》第 705 条）。"]),
+    ],
+)
+def test_the_warnings_of_a_lease(facts, warnings):
+    assert wording.lease(LEASE | facts).warnings == warnings
+
+
+@pytest.mark.parametrize(
+    ("facts", "said"),
+    [
+        ({"owed": 1, "paid": 9000_00}, "欠 0.01 元（算到2026年5月15日）"),
+        ({"paid": 1}, "到2026年5月15日该交的都交了"),
+        ({}, "还没有收到过，也没有逾期一个月的"),
+    ],
+)
+def test_arrears_are_said_whatever_else_was_paid(facts, said):
+    assert wording.lease(LEASE | facts).paid == said
+
+
+@pytest.mark.parametrize(("rise", "years", "said"), [(0, 1, ""), (250, 1, "，每年涨 2.5%"), (500, 3, "，每 3 年涨 5%")])
+def test_the_rent_is_said_with_its_rise(rise, years, said):
+    assert wording.lease(LEASE | {"rise": rise, "rise_years": years}).rent == f"每年 12,000.00 元，每季度交{said}"
+
+
+def test_the_account_reads_from_top_to_bottom_with_all_arrears_beside_it():
+    account = {"opening": 100_00, "came": [["rent", 30_00]], "went": [["tax", 5_50]], "closing": 124_50}
+    said = wording.sums(account | {"leases": [{"owed": 7_00}, {"owed": 0}, {"owed": 1_25}]})
+    assert [text for _name, text in said] == ["100.00 元", "30.00 元", "−5.50 元", "124.50 元", "8.25 元"]
+
+
+def test_a_plan_takes_both_funds_off_first():
+    said = [text for _name, text in wording.plan(PAYOUT)]
+    assert said == ["90,000.03 元", "−7,000.00 元", "−3,000.00 元", "80,000.03 元", "2026年7月1日"]
+
+
+def test_the_proof_adds_up_to_what_is_shared():
+    assert [text for _name, text in wording.proved(PAYOUT)] == [
+        "2026年6月1日",
+        "4",
+        "80,000.03 元 ÷ 35.5 股 = 2,253.521971… 元",
+        "80,000.00 元",
+        "0.03 元",
+        "80,000.03 元",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("shares", "fen", "said"),
+    [
+        (1000, 22_535_22, "10 股 ÷ 35.5 股 = 22,535.219718… 元，实得 22,535.22 元"),
+        (1775, 40_000_02, "17.75 股 ÷ 35.5 股 = 40,000.015000 元，实得 40,000.02 元"),
+    ],
+)
+def test_a_members_own_line_can_be_checked_with_a_calculator(shares, fen, said):
+    assert wording.portion(Portion(stake=Stake(shares=shares), fen=fen), PAYOUT) == f"80,000.03 元 × {said}"
+
+
+def test_the_bank_gets_yuan_to_the_fen():
+    portions = [Portion(stake=Stake(name="荷大"), fen=22_535_22), Portion(stake=Stake(name="荷二"), fen=5)]
+    _head, *rows = paper.for_the_bank(PAYOUT, portions)
+    assert [(row[0], row[1], str(row[3])) for row in rows] == [(1, "荷大", "22535.22"), (2, "荷二", "0.05")]
