@@ -1,0 +1,123 @@
+"""Elections folded from entries, without a database. Election day is 20 December 2026, and 20 voters are listed."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import UTC, date, datetime
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from mulin.apps.election.rules import ballots, fold, preparing, voting
+from mulin.apps.election.rules.state import Pile, State
+from mulin.apps.election.rules.usual import SHIPPED
+from mulin.core.records.writing import Line
+from mulin.core.refusals import Refusal
+from mulin.engines import tally
+
+iso = date.fromisoformat
+DAY, LISTED = "2026-12-20", 20
+
+
+def moment(day: str) -> datetime:
+    """Half past midnight in Shanghai, when it is still the day before in UTC."""
+    return datetime.fromisoformat(f"{day}T00:30").replace(tzinfo=ZoneInfo("Asia/Shanghai")).astimezone(UTC)
+
+
+def refused(why: str):
+    return pytest.raises(Refusal, match=why)
+
+
+def step(state: State, verb: str, today: str = DAY, **fact) -> State:
+    return fold.step(state, Line(verb, "system", "", moment(today), fact))
+
+
+def opened(code="villagers", members=2, deputies=0, **figures) -> State:
+    rules = replace(SHIPPED[code], **figures)
+    seats = {"head": 1, "deputy": deputies, "member": members}
+    return preparing.opened({"rules": rules.facts(), "seats": seats, "starts_at": str(moment(DAY)), "room": "礼堂"})
+
+
+def hang(state: State, kind: str, on: str = DAY, today: str = DAY, **more) -> State:
+    listed = {"listed": LISTED} if kind == "list" else {}
+    return step(state, "notice_hung", today, kind=kind, on=on, where="公告栏", photo="", **listed | more)
+
+
+def nominate(state: State, keys, posts="member", *, checked=True, **more) -> State:
+    """One candidate for each key; the women are W and X."""
+    for key in keys:
+        fact = {"woman": key in "WX", "kin": [], "proposer": "party", "proposers": 0, "digest": key} | more
+        state = step(state, "candidate_nominated", key=key, posts=posts.split(), **fact)
+        if checked and not state.recommending:
+            state = step(state, "candidate_checked", key=key)
+    return state
+
+
+def withdraw(state: State, keys) -> State:
+    for key in keys:
+        state = step(state, "candidate_withdrew", key=key, reason="本人退出")
+    return state
+
+
+def ready(code="villagers", heads="AB", others="WCD", **more) -> State:
+    """The list hung in time and there is one station. A and B stand for head, and W, C and D for two members."""
+    state = step(hang(opened(code, **more), "list", "2026-11-30"), "box_added", box=1, mobile=False)
+    return nominate(nominate(state, heads, "head"), others)
+
+
+def printed(state: State, many: int = 25) -> State:
+    names = {post.key: list(post.names) for post in ballots.next_ballot(state).posts}
+    return step(state, "ballots_printed", names=names, printed=many, listed=LISTED)
+
+
+def seal(state: State, box: int = 1, keepers: int = 3, number: str = "") -> State:
+    return step(state, "box_handed", box=box, seal=number or f"S{box}", keepers=keepers, digest=f"D{box}")
+
+
+def open_box(state: State, papers, box: int = 1, today: str = DAY, **more) -> State:
+    """`papers` are those issued, spoiled, left and returned."""
+    fact = {"seal": f"S{box}", "due": LISTED, "present": None} | more
+    return step(state, "box_opened", today, box=box, papers=list(papers), **fact)
+
+
+def counting(state: State, issued: int, returned: int | None = None, present: int | None = None) -> State:
+    """From printing the ballots to the beginning of the count, or to a void vote."""
+    papers = (issued, 0, 40 - issued, issued if returned is None else returned)
+    return step(open_box(seal(printed(state, 40)), papers), "count_begun", due=LISTED, present=present)
+
+
+def tables(state: State, *sizes: int | None) -> State:
+    """One more table for each size; None leaves it open."""
+    for order, papers in enumerate(sizes, len(state.running.tables) + 1):
+        state = step(state, "table_seated", table=order)
+        if papers is not None:
+            state = step(state, "table_closed", table=order, papers=papers, digest="")
+    return state
+
+
+def pile(state: State, papers, numbers=(1,)) -> dict:
+    readings = [tally.Reading(one) if isinstance(one, str) else one for one in papers]
+    return voting.pile_facts(Pile(numbers, tally.count(state.running.ballot, state.rules.counting, readings)))
+
+
+def announce(state: State, papers, written=()) -> State:
+    state = tables(state, len(papers))
+    return step(state, "result_announced", piles=[pile(state, papers)], written=list(written))
+
+
+def voted(state: State, papers, written=()) -> State:
+    return announce(counting(state, len(papers)), papers, written)
+
+
+def elected(**more) -> State:
+    """A, W and C have all three seats."""
+    return voted(ready(**more), ["o-oo-"] * 12)
+
+
+def one_seat_open(**more) -> State:
+    """A and W are elected; C has 6 of 12 votes and D has 5."""
+    return voted(ready(**more), ["o-oo-"] * 6 + ["o-o-o"] * 5 + ["o-o--"])
+
+
+def in_office(state: State, today: str = DAY, *, vacant: bool = False) -> State:
+    return step(hang(state, "result"), "offices_begun", today, vacant=vacant)

@@ -1,0 +1,258 @@
+"""The ages, days and numbers that stand in the actions and queries, with a case on each side."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from mulin.apps.election.actions import boxes, candidates, counting, opening, results, voters
+from mulin.apps.election.models import Custody, Pledge
+from mulin.apps.election.queries import count, public, register
+from mulin.apps.voice.models import Matter
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import appoint
+from mulin.core.groups.models import Group
+from mulin.core.meetings import actions as meetings
+from mulin.core.people.actions import add_person
+from mulin.core.people.models import Person
+from mulin.core.records import owed
+from tests.apps.election.polls import Poll
+from tests.apps.election.states import DAY, iso, moment, refused
+
+ALL_WIN = "o-oooo-"
+
+
+@pytest.fixture(autouse=True)
+def _election_day(time_machine):
+    time_machine.move_to(moment(DAY), tick=False)
+
+
+def at(poll):
+    return {"by": SYSTEM, "now": poll.now}
+
+
+@pytest.fixture
+def three(world):
+    """Three representatives have signed in, and seven stand for five seats."""
+    return Poll(world.committee).representatives(3, 3).seven()
+
+
+@pytest.mark.parametrize(
+    ("born", "asked", "left_on", "why"),
+    [
+        (2007, False, None, ""),
+        (2008, False, None, "今年才满 18 周岁"),
+        (2008, True, None, ""),
+        (2009, True, None, "还不满 18 周岁"),
+        (None, False, None, "没有登记"),
+        (None, True, None, ""),
+        (1960, False, "2026-12-20", "迁出或者去世"),
+        (1960, False, "2026-12-21", ""),
+    ],
+)
+def test_a_voter_is_eighteen_and_lives_here_on_election_day(born, asked, left_on, why):
+    person = Person(name="某人", birth_year=born, left_on=left_on and iso(left_on))
+    said = voters.against_age(person, iso(DAY), of_age=asked)
+    assert why in said
+    assert bool(said) == bool(why)
+
+
+@pytest.mark.parametrize(
+    ("first", "years", "last"),
+    [
+        ("2026-12-20", 5, "2031-12-19"),
+        ("2027-01-01", 5, "2031-12-31"),
+        ("2027-03-01", 5, "2032-02-29"),
+        ("2028-02-29", 5, "2033-02-28"),
+        ("2026-12-31", 3, "2029-12-30"),
+    ],
+)
+def test_a_term_ends_on_the_day_before_its_anniversary(first, years, last):
+    assert results.term_ends(iso(first), years) == iso(last)
+
+
+def test_age_is_that_of_election_day_for_voters_and_candidates(world):
+    poll = Poll(world.committee, "residents", days=30)  # in 2027
+    born = {
+        year: add_person(name=f"生于{year}", place=world.gh, birth_year=year, **at(poll)) for year in (2008, 2009, 2010)
+    }
+    for name, day in (("王桂芳", "2027-01-19"), ("李志强", "2027-01-20")):
+        Person.objects.filter(name=name).update(left_on=iso(day))
+    offered = {one.name for one in register.unregistered(poll.file, world.gh, world.clerk)}
+    assert offered == {"生于2008", "生于2009", "李志强"}
+    assert voters.enrol(people=[born[2008]], ground="hukou", **poll.how) == []
+    for year, asked, why in ((2009, False, "今年才满 18 周岁"), (2010, True, "还不满 18 周岁")):
+        with refused(why):
+            poll.nominate(born[year], of_age=asked)
+    assert len(poll.nominate(born[2008]).nominate(born[2009], of_age=True).state.runners) == 2
+
+
+def test_election_day_lies_within_a_year_of_today(world):
+    poll = Poll(world.committee, "residents")
+    for accepted, too in (("2027-12-21", "2027-12-22"), ("2025-12-19", "2025-12-18")):
+        with refused("前后一年以内"):
+            opening.move(starts_at=moment(too), room="礼堂", **poll.how)
+        opening.move(starts_at=moment(accepted), room="礼堂", **poll.how)
+        assert poll.state.day == iso(accepted)
+
+
+@pytest.mark.parametrize(("here", "same_round", "next_round"), [(-100, 266, 267), (100, -266, -267)])
+def test_a_voter_of_another_community_is_refused_within_a_year(world, here, same_round, next_round):
+    first = Poll(world.committee, "residents", days=here).register(1, hung=None)
+    other = Poll(Group.objects.get(key="YX:committee"), "residents")
+    opening.move(starts_at=other.now + timedelta(days=same_round), room="礼堂", **other.how)
+    with refused("只能登记一处"):
+        voters.enrol(people=first.people, ground="resident", **other.how)
+    opening.move(starts_at=other.now + timedelta(days=next_round), room="礼堂", **other.how)
+    assert voters.enrol(people=first.people, ground="resident", **other.how) == []
+
+
+def test_the_next_deadline_is_a_task_from_two_weeks_before(world):
+    Poll(world.committee, "residents", days=40)  # the list is due on 9 January
+
+    def due(day):
+        return [
+            str(task.due) for task in owed.waiting(world.clerk, now=moment(day)) if task.kind.name == "election.next"
+        ]
+
+    assert (due("2026-12-25"), due("2026-12-26")) == ([], ["2027-01-09"])
+
+
+def test_the_posted_list_and_the_proxies_are_counted_as_they_change(town, world):
+    voters.enrol(people=[world.wang, world.li], ground="hukou", **town.how)
+    for giver, holder in ((1, 0), (2, 0), (4, 3), (5, 3)):
+        voters.give_proxy(voter=town.lines[giver], holder=town.lines[holder], on=iso("2026-12-19"), **town.how)
+    assert (town.state.listed, town.state.proxies) == (14, 4)
+    for act, line, expected in (
+        (voters.strike, 0, (13, 2)),
+        (voters.strike, 4, (12, 1)),
+        (voters.take_back_proxy, 5, (12, 0)),
+    ):
+        act(voter=town.lines[line], **town.how)
+        assert (town.state.listed, town.state.proxies) == expected
+
+
+def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world):
+    poll = Poll(world.committee, "residents").nominate("丁一")
+
+    def promise(*days):
+        candidates.describe(order=1, woman=False, pledges=[("装扶手", iso(day)) for day in days], **poll.how)
+
+    for day in (DAY, "2031-12-25"):
+        with refused("任期以内"):
+            promise("2027-06-01", day)
+    promise("2026-12-21", *["2031-12-24"] * 5)
+    assert Pledge.objects.count() == 5
+
+
+def test_a_ballot_is_printed_for_every_voter(town):
+    boxes.add_box(name="礼堂", mobile=False, **town.how)
+    with refused("至少要印 12 张"):
+        town.seven().print(11)
+    assert town.print(12).state.running.printed == 12
+
+
+def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
+    poll = Poll(world.committee).representatives(9, 7).seven()
+    with refused("至少要印 7 张"):
+        poll.print(6)
+    assert poll.print(7).state.running.printed == 7
+
+
+def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world):
+    poll = Poll(world.committee).representatives(9, 6)
+    how = poll.how | {"number": poll.row.meeting.thread.number}
+    (member,) = meetings.enlist(lines=[meetings.Entitled("committee", name="老主任 不在册")], **how)
+    meetings.sign_in(listed=member.uuid, **how)
+    assert poll.file.headcount == (9, 6)
+    boxes.begin_count(mixed=False, **poll.seven().print().open(6).how)
+    assert poll.state.votes[0].faults == ("too_few",)
+    meetings.sign_in(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **how)
+    assert poll.print().open(7).state.phase == "counting"
+
+
+def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
+    boxes.add_box(name="礼堂", mobile=False, **town.how)
+    town.seven().print()
+
+    def hand(keepers="甲一、乙二", **after):
+        boxes.hand_box(box=1, seal="7", keepers=keepers, at=town.now + timedelta(**after), **town.how)
+
+    for keepers in ("甲一", "甲一、甲一", "甲一、乙二、甲一"):
+        with refused("至少两位"):
+            hand(keepers)
+    with refused("还没有到"):
+        hand(minutes=5, seconds=1)
+    hand(seconds=30)
+    with refused("比上一次交接还早"):
+        hand(seconds=-1)
+    hand(seconds=0)  # a form knows only the minute
+    hand(minutes=5)
+    assert Custody.objects.count() == 3
+
+
+def test_ballots_are_typed_in_order_up_to_the_number_returned(three):
+    three.print().open(3).table()
+    for first, why in ((0, "不能先录第 0 张"), (2, "第 1 张还没有录")):
+        with refused(why):
+            three.type("first", [ALL_WIN], first)
+    three.type("first", [ALL_WIN] * 3).type("second", [ALL_WIN, "-------"])
+    with refused("一共只收回 3 张票，没有第 4 张"):
+        three.type("first", [ALL_WIN], 4)
+    file = three.file
+    assert count.progress(file, file.state.running) == [
+        count.Progress(order=1, first=3, second=2, settled=1, disputed=1, closed=False)
+    ]
+    assert count.sums(file, file.state.running).papers == 1
+    with refused("第 2 张不是最后一张"):
+        counting.strike_last(seat=three.seats["scrutineer"], number=2, now=three.now)
+
+
+def test_the_result_lists_the_elected_first_and_then_by_votes(three):
+    three.vote(["-oo--oo", "-oo-o-o", "o----oo"])
+    head, members = count.reports(three.file)[0].posts
+    assert [(row.name, row.line.yes, row.elected) for row in head.rows] == [("王二", 2, True), ("丁一", 1, False)]
+    assert [(row.name, row.line.yes) for row in members.rows] == [
+        ("黄七", 3),
+        ("冯三", 2),
+        ("陈六", 2),
+        ("李五", 1),
+        ("刘四", 0),
+    ]
+
+
+def test_a_void_votes_sheets_are_not_counted_in_the_next(three):
+    boxes.void(reason="唱错了", **three.print().open(3).count(["-oooo-o"] * 3).how)
+    three.print().open(3).count([ALL_WIN] * 3)
+    results.announce(**three.how)
+    assert [line.yes for line in three.state.votes[1].sums.lines] == [3, 0, 3, 3, 3, 3, 0]
+
+
+def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_the_day_before(three, world):
+    old = [
+        appoint(
+            group=world.committee,
+            title="委员",
+            holder_name=name,
+            starts_on=iso("2021-01-01"),
+            ends_on=last,
+            **at(three),
+        )
+        for name, last in (("没有期限", None), ("当天到期", iso("2026-12-23")), ("早已到期", iso("2026-12-01")))
+    ]
+    candidates.describe(order=1, woman=False, pledges=[("装扶手", iso("2026-12-21"))], **three.how)
+    three.vote([ALL_WIN] * 3).how["now"] = moment("2026-12-23")
+    three.conclude()
+    for office in old:
+        office.refresh_from_db()
+    assert [str(office.ends_on) for office in old] == ["2026-12-22", "2026-12-22", "2026-12-01"]
+    days = {"2026-12-22": 0, "2026-12-23": 5, "2031-12-22": 5, "2031-12-23": 0}
+    assert {day: len(public.holders(world.gh.path, iso(day))) for day in days} == days
+    assert Matter.objects.get().commitments.get().due_on == iso("2026-12-23")  # a promise is not overdue at birth
+
+
+def test_the_calendar_holds_an_election_from_its_first_moment_and_not_at_its_last(world):
+    poll, second = Poll(world.committee, "residents"), timedelta(seconds=1)
+    spans = ((poll.now, poll.now + second), (poll.now - second, poll.now), (poll.now + second, poll.now + 2 * second))
+    assert [public.days(first, last, world.gh.path).count() for first, last in spans] == [1, 0, 0]

@@ -1,0 +1,190 @@
+"""Who is on the next ballot, how many must stand, and when the list of voters allows printing."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.election.rules import ballots
+from mulin.engines.tally import Reading
+from tests.apps.election.states import elected, hang, nominate, one_seat_open, opened, ready, step, voted, withdraw
+
+
+def next_ballot(state):
+    return {post.key: (post.seats, "".join(post.names)) for post in ballots.next_ballot(state).posts}
+
+
+def too_few(state):
+    return list(ballots.too_few(state, ballots.next_ballot(state)))
+
+
+def ranked(state=None, **more):
+    """A and W are elected. For the open seat C has 5 votes, D 3, E 2 and F 1; B lost the head's post with 4."""
+    marks = ["o-oo---"] * 5 + ["o-o-o--"] * 3 + ["-oo--o-"] * 2 + ["-oo---o", "-oo----"]
+    return voted(state or ready(others="WCDEF", **more), marks)
+
+
+def test_the_first_ballot_has_those_who_are_checked_and_still_stand():
+    state = withdraw(nominate(nominate(ready(), "E", checked=False), "F", "head member"), "C")
+    assert next_ballot(state) == {"head": (1, "ABF"), "member": (2, "WDF")}
+    assert next_ballot(withdraw(ready("party"), "C")) == {"head": (1, "AB"), "member": (2, "WD")}
+
+
+@pytest.mark.parametrize(
+    ("gone", "names"), [("", "CD"), ("E", "CD"), ("C", "DE"), ("CD", "EF"), ("CDE", "FB"), ("CDEB", "F")]
+)
+def test_a_further_vote_has_one_more_than_seats_and_fills_up_with_the_next_best(gone, names):
+    state = withdraw(ranked(), gone)
+    assert next_ballot(state) == {"head": (0, ""), "member": (1, names)}
+    assert ballots.next_ballot(state).vote == 2
+
+
+def test_those_who_fill_up_with_equal_votes_all_stand():
+    state = voted(ready(others="WCDEF"), ["o-oo---"] * 5 + ["o-o-o--"] * 3 + ["o-o--o-", "o-o---o"] * 2)
+    assert next_ballot(withdraw(state, "C"))["member"] == (1, "DEF")
+
+
+def test_those_who_fill_up_are_ranked_by_their_votes_for_this_post():
+    state = nominate(ready(others="WCDE"), "F", "head member")
+    marks = ["o--oo---"] * 5 + ["o--o-o--"] * 3 + ["--oo--o-"] * 2 + ["--oo----"] * 2  # F: 4 as head, 0 as member
+    assert next_ballot(withdraw(voted(state, marks), "C"))["member"] == (1, "DE")
+
+
+@pytest.mark.parametrize(
+    ("relatives", "kin", "names"), [("post", "A", "DF"), ("post", "B", "DE"), ("agree", "A", "DE")]
+)
+def test_a_relative_of_somebody_elected_does_not_fill_up(relatives, kin, names):
+    state = nominate(nominate(ready(relatives=relatives), "E", kin=[kin]), "F")
+    assert next_ballot(withdraw(ranked(state), "C"))["member"] == (1, names)
+
+
+def test_somebody_nominated_after_a_vote_joins_the_next_once_checked():
+    assert next_ballot(nominate(nominate(ranked(), "G"), "H", checked=False))["member"] == (1, "CDG")
+
+
+def test_only_women_stand_again_for_the_seat_that_is_kept_for_one():
+    state = voted(ready(others="WCDEX"), ["o--oo--"] * 8 + ["o-oo---"] * 3 + ["o--o--o"])
+    assert next_ballot(state)["member"] == (1, "WX")
+    assert next_ballot(withdraw(state, "X"))["member"] == (1, "W")
+
+
+def test_men_fill_up_for_a_higher_post_while_a_members_seat_is_kept_for_a_woman():
+    state = voted(ready(heads="ABG"), ["o---oo"] * 6 + ["-o--oo"] * 5 + ["--o-o-"])
+    assert next_ballot(withdraw(state, "B")) == {"head": (1, "AG"), "member": (1, "W")}
+
+
+def test_men_fill_up_where_more_seats_are_open_than_are_kept_for_women():
+    state = voted(ready(others="WCDE"), ["o--o--"] * 5 + ["o---o-"] * 4 + ["o----o"] * 3)
+    assert next_ballot(withdraw(state, "C"))["member"] == (2, "WDE")
+
+
+def test_a_seat_that_is_declined_is_voted_on_again():
+    assert next_ballot(withdraw(elected(), "C")) == {"head": (0, ""), "member": (1, "DB")}
+
+
+def test_the_third_ballot_follows_from_the_second():
+    state = voted(nominate(ranked(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
+    assert (next_ballot(state)["member"], ballots.next_ballot(state).vote) == ((1, "DG"), 3)
+
+
+@pytest.mark.parametrize(
+    ("code", "facts", "expected"),
+    [
+        ("villagers", {"heads": "A"}, []),
+        ("villagers", {"others": "WC"}, []),
+        ("villagers", {"heads": "A", "others": "WC"}, ["选 3 位，候选人至少要 4 位，现在有 3 位。"]),
+        ("villagers", {"heads": "ABG", "others": "W"}, ["委员的候选人至少要 2 位，现在有 1 位。"]),
+        ("villagers", {"margin": "each"}, []),
+        ("villagers", {"margin": "each", "heads": "A"}, ["主任的候选人至少要 2 位，现在有 1 位。"]),
+        ("villagers", {"margin": "each", "others": "WC"}, ["委员的候选人至少要 3 位，现在有 2 位。"]),
+        ("villagers", {"others": "CDE"}, ["成员里应当有妇女，候选人里还没有。"]),
+        ("party", {"others": "CDE"}, []),
+        ("party", {"members": 4, "others": "CDEF"}, []),
+        ("party", {"members": 5, "others": "CDEFGH"}, []),
+        ("party", {"members": 5, "others": "CDEFG"}, ["选 6 位，候选人至少要 8 位，现在有 7 位。"]),
+    ],
+)
+def test_how_many_must_stand(code, facts, expected):
+    assert too_few(ready(code, **facts)) == expected
+
+
+def test_somebody_who_stands_for_two_posts_counts_once():
+    state = nominate(ready(heads="", others="WC"), "A", "head member")
+    assert too_few(state) == ["选 3 位，候选人至少要 4 位，现在有 3 位。"]
+
+
+def test_a_further_vote_needs_one_more_than_seats_and_no_rival_for_a_filled_post():
+    assert too_few(one_seat_open(margin="each")) == []
+    assert too_few(withdraw(one_seat_open(), "BD")) == ["选 1 位，候选人至少要 2 位，现在有 1 位。"]
+
+
+def test_the_fifth_more_is_asked_of_a_branchs_first_vote_only():
+    state = voted(ready("party", members=5, others="CDEFGH"), ["--------"])
+    for key in "ABCDEFGH":
+        state = step(state, "candidate_checked", key=key)
+    assert too_few(withdraw(state, "H")) == ["选 6 位，候选人至少要 8 位，现在有 7 位。"]
+    assert too_few(withdraw(voted(state, ["--------"] * 16), "H")) == []
+
+
+def against(state):
+    return "".join(ballots.against_candidates(state))
+
+
+def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():
+    state = nominate(ready(), "EF", checked=False)
+    assert [against(withdraw(state, gone)) for gone in ("", "E", "EF")] == [
+        "还有 2 位候选人没有审查资格。",
+        "还有 1 位候选人没有审查资格。",
+        "",
+    ]
+    lapsed = step(state, "candidate_check_lapsed", key="C")
+    assert against(lapsed).startswith("有 1 位候选人要换人重新审查")
+    assert against(withdraw(lapsed, "CEF")) == ""
+
+
+def test_a_name_written_in_that_does_not_stand_again_holds_nothing_up():
+    papers = ["o-oo-"] * 6 + ["o-o-o"] * 5 + [Reading("o-o--", (("member", "Z"),))]
+    state = voted(ready(), papers, [{"key": "Z", "digest": "", "woman": False, "barred": ""}])
+    assert (against(state), next_ballot(withdraw(state, "C"))["member"]) == ("", (1, "DB"))
+
+
+def test_those_recommended_stand_only_once_enough_are_confirmed():
+    assert against(ready("party", heads="A", others="WC")) == "选 3 位，候选人至少要 4 位，现在有 3 位。"
+    state = voted(ready("party"), ["o-oo-"])
+    for key in "AWC":
+        state = step(state, "candidate_checked", key=key)
+    assert against(state).startswith("推荐的人还不是正式候选人")
+    assert against(withdraw(state, "BD")) == "选 3 位，候选人至少要 4 位，现在有 3 位。"
+    assert against(step(state, "candidate_checked", key="B")) == ""
+
+
+def objections(many, ruled=0):
+    state = ready()
+    for _one in range(many):
+        state = step(state, "list_objected", on="2026-12-01")
+    for order in range(1, ruled + 1):
+        state = step(state, "list_ruled", order=order, upheld=False)
+    return state
+
+
+@pytest.mark.parametrize(
+    ("make", "listed", "why"),
+    [
+        (ready, 20, None),
+        (ready, 19, "名单公布以后改过"),
+        (ready, 21, "名单公布以后改过"),
+        (lambda: step(ready(), "voters_changed", by=1), 21, "名单公布以后改过"),
+        (ready, 0, "还没有登记选民"),
+        (lambda: opened("representatives", members=4), 0, "还没有居民代表"),
+        (opened, 20, "名单还没有公布"),
+        (lambda: opened("party"), 1, None),
+        (lambda: hang(opened(), "list", "2026-12-01"), 20, "最早 12月21日 可以选"),
+        (lambda: hang(ready(), "list", "2026-12-19"), 20, None),  # hanging it again does not restart the days
+        (lambda: objections(3, ruled=1), 20, "还有 2 件申诉没有处理"),
+        (lambda: objections(1, ruled=1), 20, "处理结果还没有贴出来"),
+        (lambda: hang(objections(1, ruled=1), "rulings"), 20, None),
+        (lambda: step(ready(), "proxy_changed", by=1, on="2026-12-01"), 20, "委托投票的名单"),
+    ],
+)
+def test_what_speaks_against_the_list(make, listed, why):
+    found = list(ballots.against_list(make(), listed))
+    assert [why in one for one in found] == [True] if why else not found

@@ -1,0 +1,38 @@
+"""Names typed into one field, and a typed ballot as text."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.election.rules import marks
+from mulin.engines.tally import Reading
+
+
+@pytest.mark.parametrize(
+    ("typed", "names"),
+    [
+        ("", []),
+        (
+            "王五、、李四，张三,赵六;钱七；孙八/周九\n吴十",
+            ["王五", "李四", "张三", "赵六", "钱七", "孙八", "周九", "吴十"],
+        ),
+        ("王 五", ["王五"]),
+        ("李四 欧阳小三", ["李四", "欧阳小三"]),
+        ("Li Ming", ["Li Ming"]),
+    ],
+)
+def test_how_many_names_a_field_holds(typed, names):
+    assert marks.names(typed) == names
+
+
+def test_equal_readings_give_one_text_whatever_the_order_of_the_names_written_in():
+    written = (("member", "Li Ming"), ("head", "王五"), ("member", "Li Ming"))
+    assert marks.write(Reading("ox-", written)) == "ox-\nhead 王五\nmember Li Ming"
+    assert marks.read("ox-\nhead 王五\nmember Li Ming", str.upper) == Reading(
+        "ox-", (("head", "王五"), ("member", "LI MING"))
+    )
+
+
+def test_a_void_ballot_keeps_no_marks():
+    assert marks.write(Reading("ox-", void=True)) == "void"
+    assert marks.read("void") == Reading(void=True)

@@ -1,0 +1,55 @@
+"""The figures in the sentences that say why a vote is valid or void, and why a name is elected or not."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.election.rules import reasons
+from mulin.engines.tally import Outcome, Reason
+from tests.apps.election.states import counting, one_seat_open, opened, printed, ready, step, voted, withdraw
+
+
+def test_votes_are_numbered_without_the_recommendation():
+    state = voted(ready("party"), ["o-oo-"])
+    for key in "ABWCD":
+        state = step(state, "candidate_checked", key=key)
+    state = printed(counting(state, 15))
+    assert [reasons.title(state, vote) for vote in state.votes] == ["民主推荐", "第 1 次投票", "第 2 次投票"]
+    assert "不产生当选人" in reasons.valid(state, state.votes[0])[0]
+
+
+@pytest.mark.parametrize(
+    ("make", "why"),
+    [
+        (lambda: counting(ready(), 14, 10), "20 位里至少要 11 位参加，只有 10 位，这次投票无效。"),
+        (lambda: counting(ready(base="entitled"), 10, 7), "20 位里至少要 11 位参加，只有 10 位，这次投票无效。"),
+        (lambda: counting(ready(), 12, 13), "收回 13 张，比发出的 12 张多，这次投票无效。"),
+        (lambda: step(printed(ready()), "ballots_voided", reason="印错了"), "宣布作废：印错了"),
+        (lambda: withdraw(printed(ready()), "BD"), "有人退出以后候选人不够了"),
+    ],
+)
+def test_why_a_vote_is_void(make, why):
+    state = make()
+    assert reasons.void(state, state.votes[0]).startswith(why)
+
+
+def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
+    state = voted(one_seat_open(), ["o-"] * 13)
+    (turnout, first), (_turnout, second) = (reasons.valid(state, vote) for vote in state.votes)
+    assert turnout.startswith("这次投票有效：20 位里至少要 11 位参加，也就是有选举权的人里超过一半")
+    assert first.startswith("至少 7 票才能当选：参加投票的人里超过一半赞成")
+    assert second.startswith("至少 5 票才能当选：得票多的再选一次")
+
+
+@pytest.mark.parametrize(
+    ("reason", "facts", "said"),
+    [
+        (Reason.ELECTED, {}, "当选"),
+        (Reason.ELECTED, {"carried": 4}, "当选（加上较高职务的 4 票，共 9 票）"),
+        (Reason.TOO_FEW_VOTES, {"missing": 2}, "没当选：还差 2 票"),
+        (Reason.RELATIVE, {"because": "a"}, "没当选：近亲属A排在前面"),
+        (Reason.HOLDS_POST, {"because": "head"}, "已经当选主任"),
+    ],
+)
+def test_what_became_of_a_name(reason, facts, said):
+    assert reasons.outcome(opened(), Outcome("member", "C", 9, reason, **facts), str.upper) == said

@@ -1,0 +1,117 @@
+"""The shipped figures of each kind of election, and how far a place may change them."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from datetime import date
+
+import pytest
+from django.core.exceptions import ValidationError
+
+from mulin.apps.election.rules import wording
+from mulin.apps.election.rules.usual import SHIPPED, from_facts
+from mulin.core.meetings import kinds
+from mulin.engines.tally import Share
+
+CODES = ("residents", "households", "representatives", "villagers", "party")
+OVER_HALF, THIRD = Share(1, 2, strictly=True), Share(1, 3)
+FIGURES = {
+    "starts_on": (date(2026, 1, 1),) * 5,
+    "body": ("committee", "committee", "committee", "committee", "branch"),
+    "held_in": ("community", "community", "community", "village", ""),
+    "least_seats": (5, 5, 5, 3, 3),
+    "most_seats": (9, 9, 9, 7, 9),
+    "term_years": (5, 5, 5, 5, 5),
+    "list_days": (20, 20, 20, 20, 0),
+    "objection_days": (5, 5, 5, 5, 0),
+    "ruling_days": (3, 3, 3, 3, 0),
+    "proposers": (10, 10, 10, 1, 1),
+    "surplus": (None, None, None, None, Share(1, 5)),
+    "turnout": (OVER_HALF, OVER_HALF, Share(2, 3, strictly=True), OVER_HALF, Share(4, 5)),
+    "majority": (OVER_HALF,) * 5,
+    "base": ("voted", "voted", "voted", "voted", "entitled"),
+    "second": (THIRD, THIRD, THIRD, THIRD, None),
+    "proxies": (3, 3, 0, 3, 0),
+    "proxy_days": (1, 1, 1, 1, 1),
+    "handover_days": (10, 10, 10, 10, 0),
+    "mobile_keepers": (3, 3, 0, 3, 0),
+    "margin": ("total",) * 5,
+    "void": ("post",) * 5,
+    "two_posts": ("higher",) * 5,
+    "relatives": ("post",) * 5,
+    "woman": ("reserved", "reserved", "reserved", "reserved", "free"),
+    "by_meeting": (False, False, True, False, False),
+    "in_hall": (False, False, True, False, True),
+    "recommends": (False, False, False, False, True),
+}
+
+
+@pytest.mark.parametrize("name", FIGURES)
+def test_the_shipped_figures(name):
+    assert tuple(getattr(SHIPPED[code], name) for code in CODES) == FIGURES[name]
+
+
+@pytest.mark.parametrize("code", CODES)
+def test_rules_are_read_back_from_an_entry_with_their_sources(code):
+    rules = replace(SHIPPED[code], starts_on=date(2027, 3, 1), sources={"proxies": "省选举办法"})
+    facts = json.loads(json.dumps(rules.facts()))
+    assert from_facts(facts) == rules
+    assert (from_facts(facts).source("proxies"), from_facts(facts).source("void")) == ("省选举办法", "local")
+    del facts["sources"]
+    assert (from_facts(facts).sources, from_facts(facts, {"void": "县里"}).sources) == ({}, {"void": "县里"})
+
+
+@pytest.mark.parametrize(
+    ("code", "name", "words"),
+    [
+        ("residents", "seats", "5 到 9 人"),
+        ("residents", "term_years", "5 年"),
+        ("residents", "list_days", "20 天"),
+        ("residents", "proxy_days", "1 天"),
+        ("residents", "proposers", "党组织，或者至少 10 名选民联名"),
+        ("residents", "surplus", "多于名额"),
+        ("residents", "turnout", "有选举权的人里超过一半"),
+        ("residents", "majority", "参加投票的人里超过一半赞成"),
+        ("residents", "second", "得票多的再选一次，票多的当选，在已投的票里要至少 1/3"),
+        ("residents", "proxies", "3 位，要书面委托；候选人不能代"),
+        ("residents", "mobile_keepers", "3 人"),
+        ("villagers", "proposers", "党组织，或者登记参加选举的人"),
+        ("representatives", "turnout", "有选举权的人里超过 2/3"),
+        ("representatives", "proxies", "不能委托"),
+        ("representatives", "proxy_days", None),
+        ("representatives", "mobile_keepers", None),
+        ("party", "list_days", None),
+        ("party", "surplus", "比名额多至少 1/5"),
+        ("party", "majority", "应到的人里超过一半赞成"),
+        ("party", "second", "得票多的再选一次，票数的要求不变"),
+    ],
+)
+def test_each_figure_in_words(code, name, words):
+    assert {one.name: one.words for one in wording.figures(SHIPPED[code])}.get(name) == words
+
+
+@pytest.mark.parametrize(
+    ("name", "allowed", "laxer"), [("list_days", (20, 21), 19), ("objection_days", (5, 6), 4), ("proxies", (3, 2), 4)]
+)
+def test_a_place_may_only_be_stricter_than_the_law(name, allowed, laxer):
+    judge = kinds.of("residents").laxer
+    assert [judge(SHIPPED["residents"], name, value) for value in (*allowed, laxer)] == [False, False, True]
+
+
+@pytest.mark.parametrize(
+    ("name", "least", "most"),
+    [
+        ("list_days", 0, 90),
+        ("objection_days", 0, 30),
+        ("proxies", 0, 3),
+        ("proxy_days", 0, 30),
+        ("mobile_keepers", 2, 9),
+    ],
+)
+def test_the_range_in_which_a_place_sets_a_figure(name, least, most):
+    field = kinds.of("residents").fields(SHIPPED["residents"])[name]
+    assert [field.clean(str(value)) for value in (least, most)] == [least, most]
+    for value in (least - 1, most + 1):
+        with pytest.raises(ValidationError):
+            field.clean(str(value))
