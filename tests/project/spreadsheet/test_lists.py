@@ -157,3 +157,35 @@ def test_a_year_of_birth_is_no_total():
 def test_a_second_list_below_is_refused():
     with pytest.raises(BadTable, match="第 3 行又是列名"):
         read("姓名,门牌\n王,3-201\n名称,类别,电话\n物业,单位,1\n".encode())
+
+
+@pytest.mark.parametrize(
+    "total",
+    ['合计,,"1,234,567.50",12册', "3,合计,1234567.5,12", "一组,小计,,12", "合计（万元）,,1.5,",
+     "共3种12册,,,", "合计,男2人 女1人,,", "合计,人民币壹万贰仟元整,,"],
+)  # fmt: skip
+def test_totals_of_any_kind_of_list_are_no_entries(total):
+    sheet = read(f"序号,书名,定价,册数\n1,甲,10,5\n2,乙,20,7\n{total}\n".encode())
+    assert ([line.number for line in sheet.lines], [line.number for line in sheet.totals]) == ([2, 3], [4])
+
+
+@pytest.mark.parametrize("note", ["金额单位：万元", "2.本表金额以万元计。", "（单位：万元）", "注：原值按万元填写"])
+def test_a_note_on_the_unit_is_kept_as_a_note(note):
+    sheet = read(f"名称,类别,原值\n厂房,房屋,90\n{note},,\n".encode())
+    assert (len(sheet.lines), sheet.notes) == (1, (note,))
+
+
+def test_a_row_of_units_belongs_to_the_heads():
+    sheet = read("名称,类别,面积,原值\n,,亩,（万元）\n厂房,房屋,2,90\n".encode())
+    assert (sheet.head, len(sheet.lines)) == (("名称", "类别", "面积（亩）", "原值（万元）"), 1)
+
+
+def test_cells_keep_their_merging_and_what_their_format_shows():
+    def change(book):
+        book.active.merge_cells("B2:B3")
+        for cell, form in (("B2", '0.00"万元"'), ("C2", "0%"), ("C3", "0.0%"), ("B4", "#,##0.00"), ("C4", '0"%"')):
+            book.active[cell].number_format = form
+
+    sheet = read(xlsx(["名称", "原值", "递增"], ["甲", 1.5, 0.07], ["乙", None, 0.025], ["丙", 9, 5], change=change))
+    assert texts(sheet) == [["甲", "1.5", "7%"], ["乙", "1.5", "2.5%"], ["丙", "9", "5"]]
+    assert [(line.cells[1].group, line.cells[1].format) for line in sheet.lines] == [(2, '0.00"万元"')] * 2 + [(0, "")]

@@ -26,6 +26,8 @@ _MARKED = re.compile(
     r"'[\d-]+|'[=+@＝＋－＠-].*", re.DOTALL
 )  # what this product and others put before what begins a formula
 _MONTH_DAY = re.compile(r"(\d{1,2})月(\d{1,2})日")
+_LITERAL = re.compile(r'"[^"]*"|[\\_*!].|\[[^\]]*\]')  # the parts of a number format that are no placeholders
+_UNIT_OR_SCALE = re.compile(r'[元万千亿亩㎡]|平[方米]|公顷|m[2²]|[!\\"]\.|0,(?![#0])')
 # formats that Chinese Excel and WPS know by number only (ECMA-376, 18.8.30)
 _DAY, _MONTH, _SHORT = 'yyyy"年"m"月"d"日"', 'yyyy"年"m"月"', 'm"月"d"日"'
 _HOUR, _SECOND = 'h"时"mm"分"', 'h"时"mm"分"ss"秒"'
@@ -114,7 +116,7 @@ def _rounded(text: str) -> str:
 
 @lru_cache(maxsize=512)
 def _kind(form: str) -> str:
-    """What a number format makes of a number: noughts, duration, a day without year, a date, or just the number."""
+    """What a number format makes of a number: noughts, duration, short (no year), date, percent, unit, or nothing."""
     from openpyxl.styles.numbers import is_date_format, is_timedelta_format  # noqa: PLC0415 - slow to load
 
     if re.fullmatch(r"0{2,}", form):
@@ -122,23 +124,32 @@ def _kind(form: str) -> str:
     if is_timedelta_format(form):
         return "duration"
     if not is_date_format(form):
-        return ""
+        return "percent" if "%" in _LITERAL.sub("", form) else "unit" if _UNIT_OR_SCALE.search(form) else ""
     signs = re.sub(r'"[^"]*"|\\.|\[[^\]]*\]|;.*', "", form.lower())
     return "short" if "m" in signs and "d" in signs and not set(signs) & set("yhse") else "date"
 
 
 def of_number(value: float, form: str, epoch: datetime) -> Cell:
-    """A number, which is a date or a time where its format says so."""
+    """A number, which is a date, a time or a percentage where its format says so."""
     kind = _kind(form)
+    if kind == "percent":
+        return Cell(f"{value * 100:.12g}%")
+    if kind == "unit":
+        return _plain_number(value)._replace(format=form)
     if kind and kind != "noughts":
         return _moment(value, kind, epoch)
+    return _plain_number(value, len(form) if kind else 0)
+
+
+def _plain_number(value: float, digits: int = 0) -> Cell:
+    """A number, with noughts in front where its format asks for so many digits."""
     if value != int(value):
         return Cell(f"{value:.15f}".rstrip("0").rstrip(".") if abs(value) < 1 else f"{value:.15g}")
     text = str(int(value))
     if abs(value) >= LONGEST_NUMBER:
         return Cell(text, fault=_rounded(text))
-    if kind:
-        return Cell(text.zfill(len(form)))
+    if digits:
+        return Cell(text.zfill(digits))
     return Cell(text, number=may_lack_nought(text))
 
 

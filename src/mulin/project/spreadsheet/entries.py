@@ -15,13 +15,25 @@ from mulin.project.spreadsheet.heads import filled, hits
 from mulin.project.spreadsheet.table import BadTable, Cell, Line
 
 MOST_NAMED = 10
+LONGEST_COUNT = 60
 # 王小计 is a name; 第三组小计 and 本页小计 are not
 _TOTAL = re.compile(
     r"((.{0,12}(组|队|村|区|幢|栋|楼|单元|网格|页|街道|以上))?(合计|总计|小计|共计|累计|汇总|总和|总数|总?[人户]数)"
-    r"|(以上)?(共|共计|总计|合计)|(grand)?total)[:：]?(\d+[人户名个条件]?)*",
+    r"|(以上)?(共|共计|总计|合计)|(grand)?total)([(（].{1,8}[)）])?[:：]?"
+    r"([,，、]?[男女]?[\d.]++[万千]?[人户名个条件本册种项份家处股亩元]?)*+",
     re.IGNORECASE,
 )
-_COUNTED = re.compile(r"[\d,.]{1,6}|[\d,.]+\s*(人|户|名|个|条|件|次|元|小时|%)|[总共]?(人|户|件|条)数[:：]?\d*")
+_PLAIN_TOTAL = re.compile(r"[合总小]\s*计[:：]?")
+_COUNTED = re.compile(
+    r"[\d,.]{1,6}|[¥￥]?\d{1,3}(,\d{3})+(\.\d+)?|[¥￥]?\d+\.\d*[1-9]\d*|[总共]?(人|户|件|条)数[:：]?\d*"
+    r"|([,，、\s]*+(共计?|其中|[男女])*+\s*+[\d,.]++\s*+[万千]?([人户名个条件次元本册种项份家处台股亩%㎡]|小时|平方米))++"
+    r"|(人民币|大写|[:：()（）])*+[零壹贰叁肆伍陆柒捌玖拾佰仟万亿元圆角分整]{3,}"
+)
+# 金额单位：万元, or 本表金额以万元计, alone in its row
+_UNIT_NOTE = re.compile(
+    r"(备?注|说明|本表|表[中内]|以上|所有|金额|面积|货币|计量|价值|原值|年?租金|[的均中\d.、:：*()（）\s])*+"
+    r"(单位均?[为是:：(（\s]*+|[以按为])(人民币)?[万千亿]?([元亩㎡]|平方米)"
+)
 _DASHES = re.compile(r"[-—–－_=/`]+")  # a rule across the sheet, or a cell that is struck out
 _WHOLE = re.compile(r"\d{1,15}")
 _YEAR = re.compile(r"(19|20)\d\d")
@@ -34,8 +46,8 @@ _NOTE = re.compile(
 _PART = re.compile(r"第?[一二三四五六七八九十百\d]{1,4}(村民小组|小组|组|队|幢|栋|号楼|楼|单元|网格|片区)[:：]?")
 
 
-def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], dict[str, str], list[Line]]:
-    """The entries of the list, by reason a sentence about the rows that were left out, and the totals among those.
+def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], dict[str, str], list[Line], list[str]]:
+    """The entries of the list, by reason a sentence about the rows that were left out, and their totals and notes.
 
     Raises
     ------
@@ -51,10 +63,11 @@ def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], 
     ] = {}  # by column, the last row and the value of the merged cell that reaches here
     found: list[Line] = []
     totals: list[Line] = []
+    notes: list[str] = []
     out: dict[str, list[str]] = defaultdict(list)
     for line in grid.lines[heads.stop :]:
         for left, bottom in merged.get(line.number, ()):
-            above[left] = bottom, line.cells[left] if left < len(line.cells) else EMPTY
+            above[left] = bottom, line.cells[left]._replace(group=line.number) if left < len(line.cells) else EMPTY
         here = filled(line)
         why = "hidden" if line.number in grid.hidden else _why(line, here, width, wide.get(line.number, 0), found)
         if why != "hidden" and not _continues_entry(line, above, unfilled):
@@ -72,9 +85,10 @@ def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], 
             said = _("第 %(line)s 行") if why in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
             out[why].append(said % {"line": line.number, "text": line.cells[here[0]].text[:20]})
             totals += [line] if why == "total" else []
+            notes += [" ".join(line.cells[column].text for column in here)] if why in {"note", "part"} else []
             continue
         found.append(_filled_down(line, above) if above else line)
-    return found, {why: _told(why, lines) for why, lines in out.items()}, totals
+    return found, {why: _told(why, lines) for why, lines in out.items()}, totals, notes
 
 
 def named_total(line: Line) -> bool:
@@ -110,7 +124,7 @@ def _filled_down(line: Line, above: dict[int, tuple[int, Cell]]) -> Line:
             continue
         while len(row) <= column:
             row.append(EMPTY)
-        if not row[column].text:
+        if cell.text and row[column].text in {"", cell.text}:  # some programs keep a copy in each covered cell
             row[column] = cell
     return Line(line.number, tuple(row))
 
@@ -122,9 +136,10 @@ def _why(line: Line, here: Sequence[int], width: int, merged: int, entries: Sequ
     """
     first = line.cells[here[0]].text
     rest = [(column, line.cells[column].text) for column in here[1:]]
-    if _TOTAL.fullmatch("".join(first.split())) and all(_is_count(column, text, entries) for column, text in rest):
+    if _is_total(first, rest, entries):
         return "total"
-    if len(first) > 2 and _DASHES.fullmatch(first) and all(_DASHES.fullmatch(text) for _column, text in rest):
+    rule = len(first) > 2 and _DASHES.fullmatch(first) and all(_DASHES.fullmatch(text) for _column, text in rest)
+    if rule or (not rest and _UNIT_NOTE.match(first)):
         return "note"
     if width < 2:
         return ""
@@ -137,10 +152,21 @@ def _why(line: Line, here: Sequence[int], width: int, merged: int, entries: Sequ
     return ""
 
 
+def _is_total(first: str, rest: Sequence[tuple[int, str]], entries: Sequence[Line]) -> bool:
+    """Whether a row is called a total and has only counts behind that word; its number or part may stand before it."""
+    if not _TOTAL.fullmatch("".join(first.split())):
+        if len(rest) < 2 or not _PLAIN_TOTAL.fullmatch(rest[0][1]):
+            return False
+        rest = rest[1:]
+    return all(_is_count(column, text, entries) for column, text in rest)
+
+
 def _is_count(column: int, text: str, entries: Sequence[Line]) -> bool:
     """Whether a value counts what stands above; a year below a year is somebody's."""
     before = entries[-1].cells if entries else ()
     if _YEAR.fullmatch(text) and column < len(before) and _YEAR.match(before[column].text):
+        return False
+    if len(text) > LONGEST_COUNT:
         return False
     if _COUNTED.fullmatch(text) or _TOTAL.fullmatch(text) or _DASHES.fullmatch(text):
         return True

@@ -16,6 +16,7 @@ from mulin.project.spreadsheet.table import BadTable, Line
 LOOKED_AT = 30  # rows in which the heads are looked for
 LONGEST_HEAD = 100  # with its advice in brackets
 _DATA = re.compile(r"\d{7}|\d{4}[-/.年]\d|\d+-\d+")  # a telephone, a date, a door: no head has them
+_UNIT = re.compile(r"[(（]?(?:单位[:：])?([万千亿]?元(?:/[年月])?|万?(?:亩|平方米)|㎡|m[2²]|公顷|[股册本%])[)）]?")
 
 
 def hits(line: Line, known: Collection[str]) -> int:
@@ -84,6 +85,8 @@ def _goes_on(grid: Grid, heads: Sequence[Line], line: Line, known: Collection[st
     if any(heads[0].number <= area.top <= last < area.bottom for area in grid.merged):
         return True
     here, above = filled(line), {index for head in heads for index in filled(head)}
+    if all(index in above and _UNIT.fullmatch(line.cells[index].text) for index in here):
+        return True
     return 2 * hits(line, known) >= len(here) and any(index not in above for index in here)
 
 
@@ -98,7 +101,7 @@ def names(heads: Sequence[Line], used: Collection[int], hidden: Collection[int])
         [" ".join(without_hint(cell.text).split()) for cell in line.cells] + [""] * (width - len(line.cells))
         for line in heads
     ]
-    own = [next((row[column] for row in reversed(rows) if row[column]), "") for column in range(width)]
+    own = [_own_name([row[column] for row in rows if row[column]]) for column in range(width)]
     own = [name + HIDDEN if name and column in hidden else name for column, name in enumerate(own)]
     groups = _groups(rows) if len(rows) > 1 else [""] * width
     found = []
@@ -115,6 +118,13 @@ def names(heads: Sequence[Line], used: Collection[int], hidden: Collection[int])
         else:
             found.append(name or letter)
     return found
+
+
+def _own_name(texts: Sequence[str]) -> str:
+    """The lowest of the texts above a column; a unit belongs to the name above it."""
+    if len(texts) > 1 and (unit := _UNIT.fullmatch(texts[-1])):
+        return f"{texts[-2]}（{unit[1]}）"
+    return texts[-1] if texts else ""
 
 
 def _groups(rows: Sequence[Sequence[str]]) -> list[str]:

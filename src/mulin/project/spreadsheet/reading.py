@@ -50,7 +50,7 @@ def read(
     known = known_heads()
     top, below = heads.find(grid, known)
     above = grid.lines[:below]
-    lines, left_out, totals = entries.take(grid, slice(top, below), known)
+    lines, left_out, totals, notes = entries.take(grid, slice(top, below), known)
     if len(lines) > most_rows or len(grid.lines) >= most_rows + MORE_ROWS:
         raise BadTable(
             _("行数太多，这里一次最多 %(most)s 行。请分成几个文件，或者请管理员用命令导入。") % {"most": most_rows}
@@ -77,6 +77,7 @@ def read(
         "part" in left_out,
         tuple(totals),
         title=" ".join(cell.text for line in above[:-1] for cell in line.cells if cell.text),
+        notes=tuple(notes),
     )
 
 

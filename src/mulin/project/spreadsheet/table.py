@@ -25,6 +25,8 @@ class Cell(NamedTuple):
     `number`: held as a number that may have lost noughts in front. `fault`: a sentence when the text cannot be what
     was meant (an error, a rounded number, a formula that was never computed). `date`: held as a date; `typed` is what
     was typed where the program made a date of it and its format proves that (3-12 became 3月12日).
+    `format`: the number format, where it shows a unit or moves the point.
+    `group`: the first line of the merged cell that it is a part of.
     """
 
     text: str
@@ -32,6 +34,8 @@ class Cell(NamedTuple):
     fault: str = ""
     date: bool = False
     typed: str = ""
+    format: str = ""
+    group: int = 0
 
 
 class Line(NamedTuple):
@@ -47,6 +51,7 @@ class Sheet:
 
     `divided`: headings such as 第三组 stood between the rows. `totals`: the lines of totals that were left out.
     `partial`: these are only some rows of a list. `title`: what stands above the lowest row of heads.
+    `notes`: the notes and headings below the heads. `returned`: the choices that a file of returned rows brings along.
 
     `answers` is None until the import's questions were asked (`imports/questions.py`). `texts` and `faults` are what
     follows from the answers, by line and field.
@@ -59,6 +64,8 @@ class Sheet:
     totals: tuple[Line, ...] = ()
     partial: bool = False
     title: str = ""
+    notes: tuple[str, ...] = ()
+    returned: Mapping[str, str] = field(default_factory=dict)
     answers: Mapping[str, str] | None = None
     texts: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
     faults: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
