@@ -17,7 +17,7 @@ VERB = "activity.run"
 
 
 def run(viewer: Viewer, today: date) -> QuerySet[Activity]:
-    """The activities of her place, of the groups she runs, those she leads, and the parts of all these."""
+    """The activities of her place, of the groups she runs, those she leads while she lives here, and their parts."""
     hers = viewer.scope(VERB)
     if viewer.ref == SYSTEM.ref or not hers:  # an empty condition: the verb holds everywhere
         return Activity.objects.all()
@@ -25,7 +25,8 @@ def run(viewer: Viewer, today: date) -> QuerySet[Activity]:
         groups = run_by(viewer, today)
         hers |= Q(group__in=groups) | Q(parent__group__in=groups)
     if viewer.person:
-        hers |= Q(leader__uuid=viewer.person) | Q(parent__leader__uuid=viewer.person)
+        hers |= Q(leader__uuid=viewer.person, leader__left_on=None)
+        hers |= Q(parent__leader__uuid=viewer.person, parent__leader__left_on=None)
     return Activity.objects.filter(hers)
 
 
@@ -36,7 +37,7 @@ def runs(viewer: Viewer, activity: Activity, today: date) -> bool:
     if not (viewer.person or viewer.groups):
         return False
     both = [one for one in (activity, activity.parent) if one]
-    if any(one.leader and str(one.leader.uuid) == viewer.person for one in both):
+    if any(one.leader and str(one.leader.uuid) == viewer.person and not one.leader.left_on for one in both):
         return True
     groups = [one.group_id for one in both if one.group_id]
     return bool(groups) and run_by(viewer, today).filter(pk__in=groups).exists()

@@ -79,11 +79,13 @@ def in_office(rows: QuerySet[Office], today: date) -> QuerySet[Office]:
 def run_by(viewer: Viewer, today: date) -> QuerySet[Group]:
     """The groups whose affairs the viewer may run on that day: she holds an office there, or is the unit's staff.
 
-    A neighbour card is enough. It gives her no verb, so she reads no door and no telephone number.
+    A neighbour card is enough. It gives her no verb, so she reads no door and no telephone number. An office counts
+    for nothing here once its holder has moved away or died, even if nobody has ended it.
     """
     hers = Q(uuid__in=viewer.groups)
     if viewer.person:
-        hers |= Q(pk__in=in_office(Office.objects.filter(person__uuid=viewer.person), today).values("group"))
+        offices = Office.objects.filter(person__uuid=viewer.person, person__left_on=None)
+        hers |= Q(pk__in=in_office(offices, today).values("group"))
     return Group.objects.filter(hers).filter(Q(ended_on=None) | Q(ended_on__gt=today))
 
 
