@@ -23,7 +23,7 @@ class HelpPolicy:
         return rows.filter(keeping | Q(helper__uuid=viewer.person) | Q(served__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Help) -> bool:
-        """Reading and dropping are the two's as well; everything else wants the verb at the place."""
+        """Reading is the two's as well; everything else wants the verb at the place."""
         if viewer.can(VERB, row.place_path):
             return True
         own = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
@@ -54,7 +54,9 @@ class SkillPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Skill) -> bool:
         """She takes it back herself, or those who keep hours at her place do."""
-        return verb == "read" or str(row.person.uuid) == viewer.person or viewer.can(VERB, row.person.place_path)
+        if verb == "read":
+            return row.person.left_on is None
+        return str(row.person.uuid) == viewer.person or viewer.can(VERB, row.person.place_path)
 
 
 def register() -> None:

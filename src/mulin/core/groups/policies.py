@@ -34,8 +34,10 @@ class MembershipPolicy:
         return rows.filter(own | viewer.scope("people.read", "group__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Membership) -> bool:
-        """Reading and changing go by the group's place."""
-        return viewer.can("people.read" if verb == "read" else "places.edit", row.group.place_path)
+        """Reading follows `visible`; changing wants places.edit at the group's place."""
+        if verb == "read":
+            return str(row.person.uuid) == viewer.person or viewer.can("people.read", row.group.place_path)
+        return viewer.can("places.edit", row.group.place_path)
 
 
 def register() -> None:

@@ -38,9 +38,9 @@ class NotificationPolicy:
         return rows.filter(own | viewer.scope("people.edit")).filter(not_withheld(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Notification) -> bool:
-        """Reading is hers too; telling is the workers'."""
-        own = row.person is not None and str(row.person.uuid) == viewer.person != ""
-        return (own and verb == "read") or viewer.can("people.edit", row.place_path)
+        """Reading follows `visible`; telling is the workers'."""
+        allowed = verb == "read" or viewer.can("people.edit", row.place_path)
+        return allowed and self.visible(Notification.objects.filter(pk=row.pk), viewer, "read").exists()
 
 
 class WishPolicy:
