@@ -28,7 +28,9 @@ class Hers:
         return found
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
-        """As `visible`."""
+        """Reading follows `visible`; anything else is the keeper's, never the member's."""
+        if verb != "read":
+            return viewer.can(VERB, (row.stake if self.stake else row).place_path)
         return self.visible(type(row).objects.filter(pk=row.pk), viewer, verb).exists()
 
 
