@@ -1,0 +1,136 @@
+"""Tables of expected access: which role may see or do what with a row in which state.
+
+A table is text. A heading names questions; each line below it names a row and, after two spaces or more, the roles
+that get a yes. Every other role of `tests.access.town.ROLES` must get a no::
+
+    visible: list read | may: read
+        draft        STAFF
+        any other    EVERYBODY
+    may: press.publish
+        any          secretary office
+
+`visible` takes purposes and `may` verbs, which are put to the gate. `query` names functions that take a viewer and give
+rows, and `check` functions that take a viewer and a row; for both, 404 is a no. Every heading needs a line for every
+row. Words in capitals are the groups of `GROUPS`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+import pytest
+import time_machine
+from django.db.models import Model
+from django.http import Http404
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from tests.access.town import NOW, ROLES, Town
+
+GROUPS = {
+    "NOBODY": set(),
+    "EVERYBODY": set(ROLES),
+    "STAFF": {"worker", "secretary", "office"},  # who work in the resident's community
+    "OTHER_STAFF": {"other_worker", "other_secretary"},  # who work in the other community only
+    "STEWARDS": {"steward", "local_steward"},
+}
+
+Rows = dict[str, Model]
+Question = tuple[str, str]  # its kind, and the purpose, verb or function
+
+
+def parse_roles(text: str) -> set[str]:
+    roles = {role for word in text.split() for role in GROUPS.get(word, {word})}
+    assert roles <= ROLES.keys(), f"unknown roles: {roles - ROLES.keys()}"
+    return roles
+
+
+def parse_table(text: str) -> dict[Question, dict[str, set[str]]]:
+    """For each question, the roles that get a yes for each row."""
+    table: dict[Question, dict[str, set[str]]] = {}
+    lines: dict[str, set[str]] = {}
+    for line in filter(None, map(str.strip, text.splitlines())):
+        if re.match(r"(visible|may|query|check):", line):
+            lines = {}
+            for kind, words in re.findall(r"(\w+): ([^|]+)", line):
+                for word in words.split():
+                    assert (kind, word) not in table, f"asked twice: {kind} {word}"
+                    table[kind, word] = lines
+        else:
+            row, roles = re.split(r" {2,}", line, maxsplit=1)
+            row = "any" if row == "any other" else row
+            assert row not in lines, f"two lines for {row}"
+            lines[row] = parse_roles(roles)
+    return table
+
+
+@dataclass(frozen=True)
+class Table:
+    models: tuple[type[Model], ...]
+    expected: dict[Question, dict[str, set[str]]]
+    functions: dict[str, Callable[..., Any]]
+
+    def find_faults(self, viewers: dict[str, Viewer], rows: Rows) -> Iterator[str]:
+        """One line for each question and row to which some role gets the wrong answer."""
+        assert {type(row) for row in rows.values()} == set(self.models), "every model needs a row"
+        assert self.functions.keys() == {word for kind, word in self.expected if kind in {"query", "check"}}
+        for (kind, word), lines in self.expected.items():
+            assert lines.keys() - {"any"} <= rows.keys(), f"no such row: {lines.keys() - rows.keys()}"
+            assert "any" in lines or lines.keys() == rows.keys(), f"no line for {rows.keys() - lines.keys()}"
+            answers = {role: self._ask(kind, word, viewer, rows) for role, viewer in viewers.items()}
+            for name in rows:
+                wanted = lines[name] if name in lines else lines["any"]
+                got = {role for role, names in answers.items() if name in names}
+                if got != wanted:
+                    yield f"{kind} {word}, {name}: let in {sorted(got - wanted)}, kept out {sorted(wanted - got)}"
+
+    def _ask(self, kind: str, word: str, viewer: Viewer, rows: Rows) -> set[str]:
+        """The names of the rows for which the viewer gets a yes."""
+        if kind == "may":
+            return {name for name, row in rows.items() if gate.may(viewer, word, row)}
+        if kind == "check":
+            return {name for name, row in rows.items() if _unless_404(self.functions[word], viewer, row)}
+        if kind == "query":
+            found = list(_unless_404(self.functions[word], viewer) or ())
+            return {name for name, row in rows.items() if row in found}
+        return {name for model in self.models for name in _find_visible(model, word, viewer, rows)}
+
+
+def _unless_404(function: Callable[..., Any], *arguments: object) -> Any:
+    try:
+        return function(*arguments)
+    except Http404:
+        return None
+
+
+def _find_visible(model: type[Model], purpose: str, viewer: Viewer, rows: Rows) -> list[str]:
+    names = {row.pk: name for name, row in rows.items() if type(row) is model}
+    offered = model._default_manager.filter(pk__in=list(names))
+    shown = gate.visible(offered, viewer, purpose)
+    keys = list(names if shown is offered else shown.values_list("pk", flat=True))
+    assert len(keys) == len(names.keys() & keys), f"{purpose} gives a row twice, or one that was not offered"
+    return [names[key] for key in keys]
+
+
+def access_table(
+    models: type[Model] | tuple[type[Model], ...], text: str, **functions: Callable[..., Any]
+) -> Callable[[Callable[[Town], Rows]], Callable[[], None]]:
+    """Turn a function that makes named rows into the test of a table. `functions` are its queries and checks."""
+    table = Table(models if isinstance(models, tuple) else (models,), parse_table(text), functions)
+
+    def decorate(make_rows: Callable[[Town], Rows]) -> Callable[[], None]:
+        @pytest.mark.django_db
+        def test() -> None:
+            with time_machine.travel(NOW, tick=False):
+                town = Town()
+                rows = {name: type(row)._default_manager.get(pk=row.pk) for name, row in make_rows(town).items()}
+                if faults := list(table.find_faults(town.viewers, rows)):
+                    pytest.fail("\n".join(faults), pytrace=False)
+
+        test.table = table  # type: ignore[attr-defined]
+        return test
+
+    return decorate

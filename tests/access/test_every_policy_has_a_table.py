@@ -1,0 +1,74 @@
+"""No policy, purpose or verb is without a table, and the tables notice a wrong answer."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+from django.db.models import Model
+
+from mulin.apps.care.models import Visit
+from mulin.apps.voice.models import Matter
+from mulin.core import gate
+from mulin.core.access.models import Card
+from tests.access.gate_calls import find_gate_calls, find_special_cases
+from tests.access.tables import Question, Table, parse_table
+from tests.access.town import Town
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+@pytest.fixture(scope="module")
+def asked() -> dict[type[Model], set[Question]]:
+    """The questions that the tables put about each model."""
+    found = defaultdict(set)
+    for path in ROOT.glob("tests/**/test_policies*.py"):
+        module = import_module(".".join(path.relative_to(ROOT).with_suffix("").parts))
+        for name, test in vars(module).items():
+            if name.startswith("test_") and hasattr(test, "table"):
+                for model in test.table.models:
+                    found[model] |= test.table.expected.keys()
+    return found
+
+
+def test_every_policy_has_a_table_for_seeing_and_for_doing(asked):
+    kinds = {model._meta.label: {kind for kind, _word in asked[model]} for model in gate.policies()}
+    assert len(kinds) > 90
+    assert [label for label, found in kinds.items() if not found >= {"visible", "may"}] == []
+
+
+def test_every_purpose_and_verb_that_a_policy_names_is_in_its_table(asked):
+    named = {(model, case) for model, policy in gate.policies().items() for case in find_special_cases(policy)}
+    assert (Visit, ("visible", "confirm")) in named
+    assert sorted((model._meta.label, *case) for model, case in named if case not in asked[model]) == []
+
+
+def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(asked):
+    """Where the model of a call is unknown, a table of the same app or of core must have the question."""
+    calls = find_gate_calls()
+    assert {("visible", "export", Visit), ("may", "answer", Matter)} <= {call[:3] for call in calls}
+
+    def candidates(module: str) -> list[type[Model]]:
+        app = ".".join(module.split(".")[:3]) if module.startswith("mulin.apps.") else "mulin"
+        return [model for model in asked if model.__module__.startswith((app, "mulin.core."))]
+
+    lacking = [
+        f"{call.module}: {call.kind} {call.word} of {call.model._meta.label if call.model else 'some model'}"
+        for call in calls
+        if not any(call[:2] in asked[model] for model in ([call.model] if call.model else candidates(call.module)))
+    ]
+    assert sorted(lacking) == []
+
+
+def test_a_table_names_who_is_wrongly_let_in_or_kept_out(db):
+    town = Town()
+    rows = {"card": town.make(Card, person=town.resident)}
+    wrong = Table((Card,), parse_table("visible: read | may: read\n card  worker secretary unit"), {})
+    assert list(wrong.find_faults(town.viewers, rows)) == [
+        "visible read, card: let in ['office'], kept out ['unit']",
+        "may read, card: let in ['office'], kept out ['unit']",
+    ]
+    with pytest.raises(AssertionError, match="no line for"):
+        list(wrong.find_faults(town.viewers, {**rows, "second card": town.make(Card)}))

@@ -1,0 +1,120 @@
+"""Who may open each address, written out in `pages.ini`, and that its view turns everybody else away."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from configparser import ConfigParser
+from pathlib import Path
+
+import pytest
+from django.http import Http404
+from django.test import RequestFactory
+from django.urls import URLResolver, get_resolver
+
+from mulin.core.pages import View, opens, page
+from tests.access.tables import parse_roles
+from tests.access.town import ROLES, Town
+
+EVERY_STAFF, HEADS = "STAFF OTHER_STAFF", "secretary other_secretary office"
+AUDIENCES = {
+    "everybody": "EVERYBODY",
+    "program": "EVERYBODY",  # sessions and form tokens do not count; a key says what may be done
+    "signed in": " ".join(ROLES.keys() - {"passer_by", "slip_holder"}),
+    "unit": "unit other_unit",
+    "access.manage": "STEWARDS",
+    "activity.run": EVERY_STAFF,
+    "brief.write": "office deputy",
+    "card.issue": EVERY_STAFF,
+    "care.confirm": f"{EVERY_STAFF} caller",
+    "care.work": EVERY_STAFF,
+    "collective.keep": HEADS,
+    "election.run": HEADS,
+    "hours.keep": EVERY_STAFF,
+    "map.edit": EVERY_STAFF,
+    "map.edit or access.manage": f"{EVERY_STAFF} STEWARDS",
+    "matter.open": EVERY_STAFF,
+    "matter.steer": "office",
+    "meeting.call": HEADS,
+    "office.see": "office",
+    "people.edit": EVERY_STAFF,
+    "people.edit or access.manage": f"{EVERY_STAFF} STEWARDS",
+    "people.read": f"{EVERY_STAFF} STEWARDS",
+    "places.edit": f"{HEADS} STEWARDS",
+    "press.publish": HEADS,
+    "press.write": EVERY_STAFF,
+    "rules.set": "office STEWARDS",
+    "survey.run": HEADS,
+    "system.run": "STEWARDS",
+    "things.lend": EVERY_STAFF,
+    "voice.judge": f"{EVERY_STAFF} caller",
+    "voice.read": EVERY_STAFF,
+    "voice.record": EVERY_STAFF,
+}
+
+
+def read_expected() -> dict[str, str]:
+    """The audience of each URL name."""
+    table = ConfigParser()
+    table.read(Path(__file__).with_name("pages.ini"), encoding="utf-8")
+    lines = [
+        (f"{namespace}:{name}", audience)
+        for namespace in table.sections()
+        for audience, names in table[namespace].items()
+        for name in names.split()
+    ]
+    assert len(lines) == len(dict(lines)), "a name has two lines"
+    return dict(lines)
+
+
+def find_views(resolver: URLResolver, namespace: str = "portal") -> Iterator[tuple[str, View]]:
+    for pattern in resolver.url_patterns:
+        if isinstance(pattern, URLResolver):
+            yield from find_views(pattern, pattern.namespace or namespace)
+        else:
+            yield f"{namespace}:{pattern.name}", pattern.callback
+
+
+def describe(view: View) -> str:
+    """The audience that a view declares, in the words of the table."""
+    declared = view.admission
+    words = {"everybody": declared.everybody, "signed in": declared.signed_in, "unit": declared.unit}
+    found = " or ".join([*filter(words.get, words), *filter(None, [declared.verb, declared.or_verb])])
+    return f"program of {found}".removesuffix(" of everybody") if view.csrf_exempt else found
+
+
+def test_every_address_declares_the_audience_of_its_line():
+    declared = {(name, describe(view)) for name, view in find_views(get_resolver())}
+    expected = set(read_expected().items())
+    assert not declared - expected, "these addresses need a line in pages.ini, or declare another audience"
+    assert not expected - declared, "these lines of pages.ini have no such address"
+
+
+def test_every_view_admits_its_audience_and_turns_away_the_others(db):
+    """Who is not signed in is sent to the door; everybody else, and every form, gets 404."""
+    viewers, expected = Town().viewers, read_expected()
+    requests = {"GET": RequestFactory().get("/"), "POST": RequestFactory().post("/")}
+    for name, view in find_views(get_resolver()):
+        admitted = parse_roles(AUDIENCES[expected.get(name, describe(view))])
+        assert {role for role, viewer in viewers.items() if view.admission.admits(viewer)} == admitted, name
+        for method in requests.keys() & view.admission.methods:
+            for role in ROLES.keys() - admitted:
+                request = requests[method]
+                request.viewer = viewers[role]
+                try:
+                    answer = view(request).headers["Location"]
+                except Http404:
+                    answer = "404"
+                to_door = method == "GET" and role in {"passer_by", "slip_holder"}
+                assert answer == ("/in/?next=/" if to_door else "404"), (name, method, role)
+
+
+def test_a_link_is_offered_only_to_whom_its_page_admits(db):
+    admitted = {role for role, viewer in Town().viewers.items() if opens("/desk/logins/?kind=unit", viewer)}
+    assert admitted == {"steward", "local_steward"}
+
+
+def test_a_page_that_names_no_audience_admits_nobody(db):
+    request = RequestFactory().get("/")
+    request.viewer = Town().viewers["office"]
+    with pytest.raises(Http404):
+        page()(lambda _request: pytest.fail("the view ran"))(request)

@@ -1,0 +1,177 @@
+"""The sub-district of the access tables, with one viewer for each role.
+
+Every viewer with a login comes from `viewer_of`, over real grants, offices and pairs. Some of these begin or end today
+or ended yesterday, so a wrong comparison of dates changes the tables too.
+"""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+from itertools import count
+from typing import Any, TypeVar
+from uuid import uuid4
+from zoneinfo import ZoneInfo
+
+from django.db import models
+
+from mulin.apps.care.models import Helper, Pair
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.viewers import viewer_of
+from mulin.core.gate import PASSER_BY, SYSTEM, Viewer
+from mulin.core.groups.models import Group, Office
+from mulin.core.people.models import Household, Person
+from mulin.core.places.models import Place
+from mulin.core.places.normal import name_key
+
+NOW = datetime(2026, 3, 2, 7, 0, tzinfo=ZoneInfo("Asia/Shanghai"))  # in UTC it is still the day before
+TODAY = date(2026, 3, 2)
+YESTERDAY, TOMORROW, LONG_AGO = date(2026, 3, 1), date(2026, 3, 3), date(2025, 1, 1)
+HOUR = timedelta(hours=1)
+SLIP = "GH-2026-000001-0"  # the number on the slip holder's slip
+
+ROLES = {
+    "passer_by": "not signed in",
+    "slip_holder": "not signed in; has shown the secret of the slip `SLIP`",
+    "resident": "the resident concerned, signed in with her card",
+    "housemate": "lives in the resident's household",
+    "neighbour": "lives next door",
+    "helper": "is paired with the resident",
+    "former_helper": "her pair with the resident has ended",
+    "leader": "holds an office in the club; today is its last day",
+    "former_leader": "her office in the club ended yesterday",
+    "moved_away": "helped the resident and left; nobody has ended her office in the club",
+    "unit": "staff of the property company",
+    "other_unit": "staff of the water works",
+    "worker": "works in the resident's community from today on, and lives there",
+    "secretary": "heads the resident's community until today, and lives there",
+    "former_worker": "her role as worker ended yesterday, and her role as secretary was taken away",
+    "other_worker": "works in the other community",
+    "other_secretary": "heads the other community",
+    "office": "the sub-district office",
+    "caller": "makes the follow-up calls of the whole sub-district",
+    "deputy": "a people's deputy of the whole sub-district",
+    "steward": "administers the whole sub-district",
+    "local_steward": "administers the resident's community",
+    "system": "Mulin itself, in jobs and commands",
+}
+_WITH_CARD = ("resident", "housemate", "neighbour", "helper", "former_helper", "leader", "former_leader", "moved_away")
+
+Row = TypeVar("Row", bound=models.Model)
+
+
+class Town:
+    """`here` is the resident's community, `there` the other one. `people`, `logins` and `viewers` are keyed by role."""
+
+    def __init__(self) -> None:
+        self._serial = count(1)
+        self.street = self.add_place("street", "BG", None)
+        self.here = self.add_place("community", "GH", self.street)
+        self.there = self.add_place("community", "GHX", self.street)  # its code begins like the first
+        self.building = self.add_place("building", "3", self.here)
+        self.club = self.make(Group, kind="association")
+        self.unit = self.make(Group, kind="property", answers=True)
+        self.other_unit = self.make(Group, kind="unit", answers=True, place=self.street)
+        self.people: dict[str, Person] = {}
+        self.logins: dict[str, Login] = {}
+        self._add_residents()
+        self._add_offices_and_pairs()
+        self._add_staff()
+        self.viewers = {role: viewer_of(login, today=TODAY) for role, login in self.logins.items()}
+        self.viewers |= {"passer_by": PASSER_BY, "slip_holder": Viewer(slips=frozenset({SLIP})), "system": SYSTEM}
+        assert self.viewers.keys() == ROLES.keys()
+
+    @property
+    def resident(self) -> Person:
+        return self.people["resident"]
+
+    def ref(self, role: str) -> str:
+        """How rows name the login of a role."""
+        return f"login:{self.logins[role].uuid}"
+
+    def make(self, model: type[Row], /, **given: Any) -> Row:
+        """Store a row. What it needs beyond the given fields is filled in, and lies in the resident's community."""
+        for field in model._meta.concrete_fields:
+            if field.name == "place_path":
+                given.setdefault("place_path", self._path_of(given))
+            elif field.name not in given and not (field.null or field.has_default() or field.auto_created):
+                given[field.name] = self._fill(field)
+        return model._default_manager.create(**given)
+
+    def _path_of(self, given: dict[str, Any]) -> str:
+        if isinstance(given.get("place"), Place):
+            return given["place"].path
+        return given["person"].place_path if given.get("person") else self.here.path
+
+    def _fill(self, field: models.Field) -> Any:
+        if field.related_model:
+            return self.here if field.related_model is Place else self.make(field.related_model)
+        if isinstance(field, models.CharField | models.TextField):
+            return f"n{next(self._serial)}" if field.unique else ""
+        plain = {"DateTimeField": NOW, "DateField": TODAY, "UUIDField": uuid4(), "BooleanField": False}
+        return {**plain, "BinaryField": b""}.get(field.get_internal_type(), next(self._serial))
+
+    def add_place(self, kind: str, code: str, parent: Place | None) -> Place:
+        return Place.objects.create(kind=kind, code=code, path=f"{parent.path if parent else ''}{code}/", parent=parent)
+
+    def add_person(
+        self, name: str = "somebody", *, lives_with: Person | None = None, at: Place | None = None, **more: Any
+    ) -> Person:
+        """Somebody in that person's household, or behind a new door at a place."""
+        if lives_with:
+            household = lives_with.household
+        else:
+            door = self.add_place("door", str(next(self._serial)), at or self.building)
+            household = Household.objects.create(door=door)
+        return self.make(Person, name=name, name_key=name_key(name), household=household, place=household.door, **more)
+
+    def add_pair(self, helper: Person, person: Person, state: str, **more: Any) -> Pair:
+        if state != "proposed":
+            more = {"helper_yes_at": NOW, "home_yes_at": NOW, "began_at": NOW - 9 * HOUR, "next_due": TODAY, **more}
+        if state == "ended":
+            more.setdefault("ended_at", NOW - HOUR)
+        row = Helper.objects.filter(person=helper).first() or self.make(Helper, person=helper, capacity=3)
+        return self.make(Pair, helper=row, person=person, state=state, **more)
+
+    def add_role(self, role: str, granted: str, place: Place) -> None:
+        """Give one of the staff a further role."""
+        RoleGrant.objects.create(login=self.logins[role], role=granted, place=place, starts_on=LONG_AGO)
+        self.viewers[role] = viewer_of(self.logins[role], today=TODAY)
+
+    def _add_login(self, role: str, kind: str, **more: Any) -> Login:
+        self.logins[role] = self.make(Login, username=role, display_name=role, kind=kind, **more)
+        return self.logins[role]
+
+    def _add_residents(self) -> None:
+        for role in (*_WITH_CARD, "worker", "secretary"):
+            lives_with = self.resident if role == "housemate" else None
+            left_on = YESTERDAY if role == "moved_away" else None
+            self.people[role] = self.add_person(role, lives_with=lives_with, left_on=left_on)
+        for role in _WITH_CARD:
+            self._add_login(role, "resident", person=self.people[role])
+
+    def _add_offices_and_pairs(self) -> None:
+        for role, ends_on in {"leader": TODAY, "former_leader": YESTERDAY, "moved_away": None}.items():
+            self.make(Office, group=self.club, person=self.people[role], starts_on=LONG_AGO, ends_on=ends_on)
+        states = {"helper": "active", "former_helper": "ended", "moved_away": "ended"}
+        self.pairs = {role: self.add_pair(self.people[role], self.resident, state) for role, state in states.items()}
+
+    def _add_staff(self) -> None:
+        self._add_login("unit", "unit", group=self.unit)
+        self._add_login("other_unit", "unit", group=self.other_unit)
+        grants: list[tuple[str, str, Place, dict[str, Any]]] = [
+            ("worker", "worker", self.here, {"starts_on": TODAY}),
+            ("secretary", "secretary", self.here, {"ends_on": TODAY}),
+            ("former_worker", "worker", self.here, {"ends_on": YESTERDAY}),
+            ("former_worker", "secretary", self.here, {"ended_at": NOW - HOUR}),
+            ("other_worker", "worker", self.there, {}),
+            ("other_worker", "worker", self.here, {"starts_on": TOMORROW}),
+            ("other_secretary", "secretary", self.there, {}),
+            ("office", "office", self.street, {}),
+            ("caller", "callback", self.street, {}),
+            ("deputy", "deputy", self.street, {}),
+            ("steward", "steward", self.street, {}),
+            ("local_steward", "steward", self.here, {}),
+        ]
+        for role, granted, place, dates in grants:
+            login = self.logins.get(role) or self._add_login(role, "staff", place=place, resident=self.people.get(role))
+            RoleGrant.objects.create(login=login, role=granted, place=place, **{"starts_on": LONG_AGO, **dates})

@@ -1,0 +1,257 @@
+"""Who sees needs, helpers, pairs and visits."""
+
+from mulin.apps.care.models import Ask, Assessment, Ban, Contact, Emergency, FollowUp, Helper, Pair, Run, Visit
+from mulin.apps.care.queries import mine, near, pairs, week
+from tests.access.tables import access_table
+from tests.access.town import HOUR, LONG_AGO, NOW, TODAY
+
+
+@access_table(
+    Assessment,
+    """
+    visible: list read | may: read
+        current                     resident helper STAFF
+        ended                       resident STAFF
+        helper only asked so far    neighbour STAFF
+        nobody helps                housemate STAFF
+        of somebody who left        moved_away STAFF
+    may: care.work
+        any                         STAFF
+    query: alone
+        nobody helps                STAFF
+        any other                   NOBODY
+    """,
+    alone=pairs.alone,
+)
+def test_assessment(town):
+    def assess(role, **more):
+        return town.make(Assessment, person=town.people[role], assessed_on=LONG_AGO, **more)
+
+    town.add_pair(town.people["helper"], town.people["neighbour"], "proposed")
+    return {
+        "ended": assess("resident", ended_at=NOW),
+        "current": assess("resident"),
+        "helper only asked so far": assess("neighbour"),
+        "nobody helps": assess("housemate"),
+        "of somebody who left": assess("moved_away"),
+    }
+
+
+@access_table(
+    Helper,
+    """
+    visible: read export | may: read
+        helps the resident      helper resident STAFF
+        is proposed to her      neighbour resident STAFF
+        helped her once         former_helper STAFF
+    may: care.work
+        any                     STAFF
+    """,
+)
+def test_helper(town):
+    return {
+        "helps the resident": town.pairs["helper"].helper,
+        "is proposed to her": town.add_pair(town.people["neighbour"], town.resident, "proposed").helper,
+        "helped her once": town.pairs["former_helper"].helper,
+    }
+
+
+@access_table(
+    Pair,
+    """
+    visible: read | may: read
+        active                  resident helper STAFF
+        proposed                resident STAFF
+        ended                   STAFF
+        ended, helper left      STAFF
+        helping there           helper OTHER_STAFF office
+    visible: asked
+        proposed                neighbour
+        any other               NOBODY
+    may: care.work | query: arranged
+        helping there           OTHER_STAFF office
+        any other               STAFF
+    query: whom_i_help | check: at_door
+        active                  helper
+        helping there           helper
+        any other               NOBODY
+    query: my_helpers
+        active                  resident
+        proposed                resident
+        any other               NOBODY
+    query: my_ended_pairs
+        ended                   resident former_helper
+        ended, helper left      resident moved_away
+        any other               NOBODY
+    """,
+    arranged=pairs.arranged,
+    whom_i_help=mine.whom_i_help,
+    at_door=lambda viewer, pair: mine.at_door(viewer, mine.door_code(pair.person)) == pair,
+    my_helpers=lambda viewer: mine.my_pairs(viewer, NOW)["helpers"] if viewer.person else [],
+    my_ended_pairs=lambda viewer: mine.my_pairs(viewer, NOW)["ended"] if viewer.person else [],
+)
+def test_pair(town):
+    return {
+        "active": town.pairs["helper"],
+        "proposed": town.add_pair(town.people["neighbour"], town.resident, "proposed"),
+        "ended": town.pairs["former_helper"],
+        "ended, helper left": town.pairs["moved_away"],
+        "helping there": town.add_pair(town.people["helper"], town.add_person(at=town.there), "active"),
+    }
+
+
+def my_visits(part):
+    return lambda viewer: mine.my_visits(viewer, NOW)[part] if viewer.person else []
+
+
+@access_table(
+    Visit,
+    """
+    visible: list read export | may: read
+        by the former helper        resident STAFF
+        by the helper who left      resident STAFF
+        planned there               helper OTHER_STAFF office
+        any other                   resident helper STAFF
+    may: care.work
+        planned there               OTHER_STAFF office
+        any other                   STAFF
+    visible: confirm
+        ended                       STAFF caller
+        written down by the worker  STAFF caller
+        begun by the secretary      STAFF caller
+        any other                   NOBODY
+    query: to_confirm
+        ended                       STAFF caller
+        written down by the worker  secretary office caller
+        begun by the secretary      worker office caller
+        any other                   NOBODY
+    query: made_by_me
+        ended                       helper
+        written down by the worker  helper
+        begun by the secretary      helper
+        any other                   NOBODY
+    query: mine_to_confirm
+        ended                       resident
+        written down by the worker  resident
+        begun by the secretary      resident
+        any other                   NOBODY
+    query: agreed
+        planned                     STAFF
+        planned there               OTHER_STAFF office
+        any other                   NOBODY
+    """,
+    to_confirm=pairs.to_confirm,
+    made_by_me=my_visits("made"),
+    mine_to_confirm=my_visits("to_confirm"),
+    agreed=lambda viewer: week.agreed(viewer, NOW),
+)
+def test_visit(town):
+    def plan(pair, start=NOW + HOUR, **more):
+        return town.make(Visit, pair=pair, planned_at=start - HOUR, starts_at=start, ends_at=start + HOUR, **more)
+
+    def visit(role, state, recorder="somebody", began_by="somebody", **more):
+        more |= {"began_at": NOW - 4 * HOUR, "ended_at": NOW - 3 * HOUR, "recorder": recorder, "began_by": began_by}
+        return plan(town.pairs[role], NOW - 4 * HOUR, state=state, **more)
+
+    confirmed = {"confirmer": "another", "confirmed_at": NOW}
+    return {
+        "planned": plan(town.pairs["helper"]),
+        "planned there": plan(town.add_pair(town.people["helper"], town.add_person(at=town.there), "active")),
+        "ended": visit("helper", "ended"),
+        "written down by the worker": visit("helper", "ended", recorder=str(town.people["worker"].uuid)),
+        "begun by the secretary": visit("helper", "ended", began_by=str(town.people["secretary"].uuid)),
+        "by the former helper": visit("former_helper", "confirmed", **confirmed),
+        "by the helper who left": visit("moved_away", "confirmed", **confirmed),
+    }
+
+
+@access_table(
+    (FollowUp, Run),
+    """
+    visible: list read | may: read care.work
+        run for the sub-district    office
+        any other                   STAFF
+    may: care.trust
+        run for the sub-district    office
+        any other                   secretary office
+    """,
+)
+def test_follow_up_and_matching_run(town):
+    return {
+        "follow-up": town.make(FollowUp, pair=town.pairs["helper"]),
+        "run": town.make(Run),
+        "run for the sub-district": town.make(Run, place_path=town.street.path),
+    }
+
+
+@access_table(
+    Ban,
+    """
+    visible: read | may: read
+        any     secretary office
+    """,
+)
+def test_ban(town):
+    return {"ban": town.make(Ban, helper=town.pairs["former_helper"].helper, person=town.resident)}
+
+
+@access_table(
+    Contact,
+    """
+    visible: read search | may: read
+        any     EVERYBODY
+    may: care.work
+        any     STAFF
+    """,
+)
+def test_contact(town):
+    return {"contact": town.make(Contact, starts_on=TODAY)}
+
+
+@access_table(
+    Ask,
+    """
+    visible: list | may: read
+        any         resident STAFF
+    may: care.work
+        any         STAFF
+    query: open_asks
+        open        resident STAFF
+        answered    NOBODY
+    """,
+    open_asks=near.open_asks,
+)
+def test_request_to_a_contact(town):
+    return {
+        "open": town.make(Ask, person=town.resident),
+        "answered": town.make(Ask, person=town.resident, answered_at=NOW),
+    }
+
+
+@access_table(
+    Emergency,
+    """
+    visible: list read | query: opened
+        open for another hour       other_worker secretary office
+        any other                   secretary office
+    may: care.trust
+        any                         secretary office
+    query: to_look_at
+        opened by the office        secretary
+        reviewed                    NOBODY
+        any other                   secretary office
+    """,
+    opened=near.opened,
+    to_look_at=near.to_look_at,
+)
+def test_emergency(town):
+    def open_door(by, until, **more):
+        return town.make(Emergency, person=town.resident, opened_by=by, until=until, **more)
+
+    return {
+        "open for another hour": open_door(town.ref("other_worker"), NOW + HOUR),
+        "closed just now": open_door(town.ref("other_worker"), NOW),
+        "opened by the office": open_door(town.ref("office"), NOW + HOUR),
+        "opener unknown": open_door("", NOW + HOUR),
+        "reviewed": open_door(town.ref("other_worker"), NOW - HOUR, seen_at=NOW),
+    }

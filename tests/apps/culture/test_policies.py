@@ -1,0 +1,149 @@
+"""Who runs activities and associations, who sees names, and who reads lessons."""
+
+from mulin.apps.culture.models import Activity, Association, Lesson, Occasion, Presence, SignUp
+from mulin.apps.culture.queries import lists
+from mulin.core.groups.models import Group
+from tests.access.tables import access_table
+from tests.access.town import HOUR, NOW, TODAY
+
+RUNNING = """
+    visible: list read | may: read
+        any                         EVERYBODY
+    visible: run | may: run
+        the community's             STAFF system
+        the club's                  STAFF system leader
+        part of the club's          STAFF system leader
+        the unit's                  STAFF system unit
+        led by the neighbour        STAFF system neighbour
+        part of the neighbour's     STAFF system neighbour
+        led by somebody who left    STAFF system
+        part of the leaver's        STAFF system
+        there, led by the worker    OTHER_STAFF office system worker
+    """
+NAMES = """
+    visible: list read | may: read
+        the resident, with the club     resident STAFF system leader
+        the resident, there             resident STAFF system OTHER_STAFF
+        a guest, with the club          STAFF system leader
+        a guest, there                  OTHER_STAFF office system
+    """
+
+
+def make_activities(town):
+    clubs = town.make(Activity, group=town.club)
+    neighbours = town.make(Activity, leader=town.people["neighbour"])
+    leavers = town.make(Activity, leader=town.people["moved_away"])
+    return {
+        "the community's": town.make(Activity),
+        "the club's": clubs,
+        "part of the club's": town.make(Activity, parent=clubs),
+        "the unit's": town.make(Activity, group=town.unit),
+        "led by the neighbour": neighbours,
+        "part of the neighbour's": town.make(Activity, parent=neighbours),
+        "led by somebody who left": leavers,
+        "part of the leaver's": town.make(Activity, parent=leavers),
+        "there, led by the worker": town.make(Activity, place=town.there, leader=town.people["worker"]),
+    }
+
+
+def make_occasion(town, activity):
+    return town.make(Occasion, activity=activity, starts_at=NOW + HOUR, ends_at=NOW + 2 * HOUR)
+
+
+def make_names(town, enter):
+    clubs, there = town.make(Activity, group=town.club), town.make(Activity, place=town.there)
+    return {
+        "the resident, with the club": enter(clubs, town.resident),
+        "the resident, there": enter(there, town.resident),
+        "a guest, with the club": enter(clubs, None),
+        "a guest, there": enter(there, None),
+    }
+
+
+@access_table(Activity, RUNNING)
+def test_activity(town):
+    return make_activities(town)
+
+
+@access_table(Occasion, RUNNING)
+def test_occasion_follows_its_activity(town):
+    return {name: make_occasion(town, activity) for name, activity in make_activities(town).items()}
+
+
+@access_table(SignUp, NAMES)
+def test_sign_up(town):
+    return make_names(town, lambda activity, person: town.make(SignUp, activity=activity, person=person))
+
+
+@access_table(Presence, NAMES)
+def test_presence(town):
+    return make_names(
+        town, lambda activity, person: town.make(Presence, occasion=make_occasion(town, activity), person=person)
+    )
+
+
+@access_table(
+    SignUp,
+    """
+    query: hers
+        has a place     resident
+        gave it back    NOBODY
+    """,
+    hers=lambda viewer: lists.hers(viewer, NOW) if viewer.person else [],
+)
+def test_own_list_of_sign_ups(town):
+    activity = make_occasion(town, town.make(Activity, group=town.club)).activity
+    return {
+        "has a place": town.make(SignUp, activity=activity, person=town.resident, state="in"),
+        "gave it back": town.make(SignUp, activity=activity, person=town.resident, state="gone"),
+    }
+
+
+@access_table(
+    Association,
+    """
+    visible: read | may: read
+        any         EVERYBODY
+    visible: list
+        the club    EVERYBODY
+        closed      NOBODY
+    visible: desk
+        any         STAFF
+    visible: keep
+        the club    STAFF leader
+        closed      STAFF
+    may: keep
+        the club    STAFF system leader
+        closed      STAFF system
+    may: activity.run
+        any         STAFF system
+    may: association.file
+        any         office system
+    """,
+)
+def test_association(town):
+    return {
+        "the club": town.make(Association, group=town.club, state="filed"),
+        "closed": town.make(Association, group=town.make(Group, ended_on=TODAY), state="closed"),
+    }
+
+
+@access_table(
+    Lesson,
+    """
+    visible: list search
+        published   EVERYBODY
+        any other   NOBODY
+    visible: read | may: read
+        published   EVERYBODY
+        any other   STAFF
+    visible: desk
+        any         STAFF
+    may: press.write
+        any         STAFF system
+    may: press.publish
+        any         secretary office system
+    """,
+)
+def test_lesson(town):
+    return {state: town.make(Lesson, state=state) for state in Lesson.State.values}

@@ -1,0 +1,75 @@
+"""Who sees what was said and decided at meetings."""
+
+from mulin.apps.deliberation.models import (
+    Appraisal,
+    Duty,
+    Motion,
+    Opinion,
+    Resolution,
+    ResolutionObjection,
+    Series,
+    Speech,
+)
+from tests.access.tables import access_table
+
+PUBLIC = (Speech, Motion, Opinion, Resolution, Series)
+
+
+@access_table(
+    PUBLIC,
+    """
+    visible: list read | may: read
+        any     EVERYBODY
+    may: keep
+        any     secretary office
+    """,
+)
+def test_speeches_motions_and_resolutions(town):
+    return {model.__name__: town.make(model) for model in PUBLIC}
+
+
+@access_table(
+    Appraisal,
+    """
+    visible: list read | may: read keep
+        any     secretary office
+    """,
+)
+def test_appraisal(town):
+    return {"appraisal": town.make(Appraisal)}
+
+
+@access_table(
+    Duty,
+    """
+    visible: list read | may: read
+        any                 EVERYBODY
+    visible: report | may: report
+        the unit's          unit secretary office
+        the other unit's    other_unit secretary office
+        the club's          secretary office
+    """,
+)
+def test_duty(town):
+    return {
+        "the unit's": town.make(Duty, owner=town.unit),
+        "the other unit's": town.make(Duty, owner=town.other_unit),
+        "the club's": town.make(Duty, owner=town.club),
+    }
+
+
+@access_table(
+    ResolutionObjection,
+    """
+    visible: list read | may: read
+        the resident's      resident STAFF
+        by name only        STAFF
+    may: keep
+        any                 secretary office
+    """,
+)
+def test_objection_to_a_resolution(town):
+    return {
+        "the resident's": town.make(ResolutionObjection, person=town.resident),
+        "by name only": town.make(ResolutionObjection, name="resident"),
+    }

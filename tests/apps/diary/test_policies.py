@@ -1,0 +1,43 @@
+"""Who reads a diary: its writer, and a successor what was handed over. No role opens it."""
+
+from mulin.apps.diary.models import DiaryEntry, DiaryHandOver
+from mulin.apps.diary.queries import entries
+from tests.access.tables import access_table
+from tests.access.town import HOUR, NOW, TODAY
+
+
+@access_table(
+    DiaryEntry,
+    """
+    visible: list read print | may: read
+        before the handover         worker other_worker
+        at the handover             worker other_worker
+        after the handover          worker
+        the secretary's             secretary
+        without an author           NOBODY
+    visible: search export | may: own
+        the secretary's             secretary
+        without an author           NOBODY
+        any other                   worker
+    check: handed_at
+        the secretary's             NOBODY
+        without an author           NOBODY
+        any other                   other_worker
+    query: due
+        after the handover          worker
+        any other                   NOBODY
+    """,
+    handed_at=lambda viewer, entry: entries.handed_at(viewer, entry.author),
+    due=lambda viewer: [due.entry for due in entries.due(viewer, today=TODAY)],
+)
+def test_entry(town):
+    worker, handed = town.ref("worker"), NOW - 2 * HOUR
+    town.make(DiaryHandOver, author=worker, successor=town.ref("other_worker"), at=handed)
+    town.make(DiaryHandOver, author=worker, successor=town.ref("office"), at=handed, ended_at=NOW)
+    return {
+        "before the handover": town.make(DiaryEntry, author=worker, received_at=handed - HOUR),
+        "at the handover": town.make(DiaryEntry, author=worker, received_at=handed),
+        "after the handover": town.make(DiaryEntry, author=worker, received_at=handed + HOUR, follow_on=TODAY),
+        "the secretary's": town.make(DiaryEntry, author=town.ref("secretary"), received_at=handed - HOUR),
+        "without an author": town.make(DiaryEntry, author=""),
+    }

@@ -1,0 +1,154 @@
+"""Who runs an election, and who reads its voters and objections."""
+
+from mulin.apps.election import policies
+from mulin.apps.election.models import Box, Candidate, Custody, Election, Objection, Seat, Table, Voter
+from tests.access.tables import access_table
+from tests.access.town import TODAY, YESTERDAY
+
+
+def stand(town, phase="preparing", **candidate):
+    """An election with one candidate."""
+    return town.make(Candidate, election=town.make(Election, phase=phase), **candidate).election
+
+
+@access_table(
+    Election,
+    """
+    visible: list read | may: read
+        any                                         EVERYBODY
+    visible: run | query: run_by
+        the secretary stands                        office
+        her housemate stands                        office
+        her name stands, without a record           office
+        she was written in and checked              office
+        she stood, and it was cancelled             office
+        the office's name stands                    secretary
+        the office's namesake's housemate stands    secretary
+        any other                                   secretary office
+    check: recused
+        the secretary stands                        secretary
+        her housemate stands                        secretary
+        her name stands, without a record           secretary
+        she was written in and checked              secretary
+        the neighbour stands                        neighbour
+        the office's name stands                    office
+        the office's namesake's housemate stands    office
+        any other                                   NOBODY
+    """,
+    run_by=policies.run_by,
+    recused=lambda viewer, row: row.pk in policies.recused(viewer).values_list("election", flat=True),
+)
+def test_who_stands_or_lives_with_a_candidate_runs_nothing(town):
+    her, neighbour = town.people["secretary"], town.people["neighbour"]
+    gone = town.add_person("office", left_on=YESTERDAY)
+    return {
+        "the neighbour stands": stand(town, person=neighbour, name="neighbour"),
+        "the secretary stands": stand(town, person=her, name="secretary"),
+        "her housemate stands": stand(town, person=town.add_person(lives_with=her), name="somebody"),
+        "her name stands, without a record": stand(town, name="secretary"),
+        "her registered namesake stands": stand(town, person=town.add_person("secretary"), name="secretary"),
+        "she withdrew": stand(town, person=her, name="secretary", withdrawn=True),
+        "she was written in": stand(town, person=her, name="secretary", proposer="ballot"),
+        "she was written in and checked": stand(town, person=her, name="secretary", proposer="ballot", checker="x"),
+        "she stood, and it is done": stand(town, "done", person=her, name="secretary"),
+        "she stood, and it was cancelled": stand(town, "cancelled", person=her, name="secretary"),
+        "the office's name stands": stand(town, name="office"),
+        "the office's namesake's housemate stands": stand(
+            town, person=town.add_person(lives_with=town.add_person("office")), name="somebody"
+        ),
+        "that namesake has moved out": stand(town, person=town.add_person(lives_with=gone), name="somebody"),
+    }
+
+
+@access_table(
+    (Election, Candidate),
+    """
+    visible: list read | may: read
+        any                     EVERYBODY
+    visible: run | may: run
+        election                secretary office
+        the secretary stands    office
+        candidate               secretary office
+        her rival               office
+    """,
+)
+def test_election_and_candidate(town):
+    hers = stand(town, person=town.people["secretary"], name="secretary")
+    return {
+        "election": town.make(Election),
+        "the secretary stands": hers,
+        "candidate": town.make(Candidate, person=town.resident, name="resident"),
+        "her rival": town.make(Candidate, election=hers, name="somebody"),
+    }
+
+
+@access_table(
+    Election,
+    """
+    visible: run
+        any     secretary office
+    """,
+)
+def test_people_without_a_door_do_not_live_together(town):
+    her = town.people["secretary"]
+    her.place = town.building
+    her.save()
+    return {"somebody of her building stands": stand(town, person=town.make(type(her), place=town.building), name="x")}
+
+
+@access_table(
+    Voter,
+    """
+    visible: list read | may: read
+        list not posted                     resident secretary office
+        list posted                         resident neighbour secretary office
+        list posted, the secretary stands   resident office
+    visible: run | may: run
+        list posted, the secretary stands   office
+        any other                           secretary office
+    """,
+)
+def test_voter(town):
+    hidden, posted, hers = (town.make(Election, listed_on=day) for day in (None, TODAY, TODAY))
+    for election in (hidden, posted):
+        town.make(Voter, election=election, person=town.people["neighbour"])
+    town.make(Candidate, election=hers, person=town.people["secretary"], name="secretary")
+    return {
+        "list not posted": town.make(Voter, election=hidden, person=town.resident),
+        "list posted": town.make(Voter, election=posted, person=town.resident),
+        "list posted, the secretary stands": town.make(Voter, election=hers, person=town.resident),
+    }
+
+
+@access_table(
+    Objection,
+    """
+    visible: list read | may: read
+        the resident's      resident secretary office
+        without a person    secretary office
+    visible: run | may: run
+        any                 secretary office
+    """,
+)
+def test_objection(town):
+    return {"the resident's": town.make(Objection, person=town.resident), "without a person": town.make(Objection)}
+
+
+@access_table(
+    (Custody, Seat),
+    """
+    visible: read run | may: read run
+        custody                         secretary office
+        the resident's seat             secretary office
+        custody, the secretary stands   office
+        seat, the secretary stands      office
+    """,
+)
+def test_custody_of_a_box_and_seat_at_a_table(town):
+    hers = stand(town, person=town.people["secretary"], name="secretary")
+    return {
+        "custody": town.make(Custody),
+        "the resident's seat": town.make(Seat, person=town.resident),
+        "custody, the secretary stands": town.make(Custody, box=town.make(Box, election=hers)),
+        "seat, the secretary stands": town.make(Seat, table=town.make(Table, election=hers)),
+    }

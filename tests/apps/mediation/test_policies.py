@@ -1,0 +1,83 @@
+"""Who reads and who works on the file of a mediation."""
+
+from mulin.apps.mediation import queries
+from mulin.apps.mediation.models import Case, Note, Party
+from tests.access.tables import access_table
+from tests.access.town import TODAY
+
+FILES = """
+    visible: list read | may: read
+        of the resident                 resident STAFF
+        of the worker                   worker secretary office
+        of the worker's housemate       secretary office
+        of the office's namesake        worker secretary
+    visible: work | may: work
+        of the resident                 STAFF
+        of the worker                   secretary office
+        of the worker's housemate       secretary office
+        of the office's namesake        worker secretary
+    """
+
+
+def make_parties(town):
+    worker = town.people["worker"]
+    return {
+        "of the resident": town.make(Party, person=town.resident, name="resident"),
+        "of the worker": town.make(Party, person=worker, name="her name at home"),
+        "of the worker's housemate": town.make(Party, person=town.add_person(lives_with=worker), name="somebody"),
+        "of the office's namesake": town.make(Party, name="office"),
+    }
+
+
+@access_table(Case, FILES)
+def test_case(town):
+    return {name: party.case for name, party in make_parties(town).items()}
+
+
+@access_table(Party, FILES)
+def test_party_follows_its_case(town):
+    return {name: town.make(Party, case=party.case, name="opponent") for name, party in make_parties(town).items()}
+
+
+@access_table(
+    Note,
+    """
+    visible: read | may: read
+        dispute     resident STAFF
+        terms       resident STAFF
+        session     STAFF
+        outcome     STAFF
+    visible: work | may: work
+        any         STAFF
+    """,
+)
+def test_note(town):
+    case = town.make(Party, person=town.resident, name="resident").case
+    return {kind: town.make(Note, case=case, kind=kind) for kind in Note.Kind.values}
+
+
+@access_table(
+    Case,
+    """
+    query: open_cases_of
+        running                             resident
+        of a worker without a household     worker
+        closed                              NOBODY
+    visible: work
+        of a worker without a household     secretary office
+        any other                           STAFF
+    """,
+    open_cases_of=lambda viewer: queries.open_cases_of(viewer) if viewer.person else [],
+)
+def test_own_cases(town):
+    def case_of(person, due_on):
+        return town.make(Party, person=person, name="at home", case=town.make(Case, due_on=due_on)).case
+
+    worker = town.people["worker"]
+    worker.household = None
+    worker.save()
+    return {
+        "running": case_of(town.resident, TODAY),
+        "of a worker without a household": case_of(worker, TODAY),
+        "closed": case_of(town.resident, None),
+    }

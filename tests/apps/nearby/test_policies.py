@@ -1,0 +1,62 @@
+"""Who sees home services, what residents noticed, and studies of where to build."""
+
+from mulin.apps.nearby.models import HomeService, Report, Study
+from mulin.apps.nearby.queries import quality
+from mulin.core.places.models import Place
+from mulin.core.records.models import Thread
+from tests.access.tables import access_table
+
+
+@access_table(
+    HomeService,
+    """
+    visible: list read | may: read
+        any     EVERYBODY
+    may: change
+        any     STAFF
+    """,
+)
+def test_home_service(town):
+    return {"service": town.make(HomeService)}
+
+
+@access_table(
+    Report,
+    """
+    visible: list | may: read change
+        any     STAFF
+    """,
+)
+def test_what_a_resident_noticed(town):
+    return {"report": town.make(Report)}
+
+
+@access_table(
+    Study,
+    """
+    visible: list read | may: read
+        shown       EVERYBODY
+        not shown   STAFF
+    visible: desk | may: change
+        any         STAFF
+    may: show
+        any         secretary office
+    """,
+)
+def test_study(town):
+    return {
+        "shown": town.make(Study, thread=town.make(Thread, public=True)),
+        "not shown": town.make(Study, thread=town.make(Thread, public=False)),
+    }
+
+
+@access_table(
+    Place,
+    """
+    query: buildings_without_a_point
+        any     STAFF
+    """,
+    buildings_without_a_point=quality.buildings_without_a_point,
+)
+def test_gaps_of_the_map(town):
+    return {"building": town.building}

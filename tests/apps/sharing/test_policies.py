@@ -1,0 +1,92 @@
+"""The catalogue is public. A loan is seen by the borrower and by the keepers of its station."""
+
+from mulin.apps.sharing.models import Box, Copy, Item, Loan, Rule, Station
+from mulin.apps.sharing.queries import stations
+from mulin.core.groups.models import Group
+from mulin.core.places.models import Facility
+from tests.access.tables import access_table
+from tests.access.town import LONG_AGO, NOW, TODAY
+
+PUBLIC = (Station, Item, Copy, Box, Rule)
+
+
+@access_table(
+    PUBLIC,
+    """
+    visible: list read search | may: read
+        any     EVERYBODY
+    may: change
+        any     NOBODY
+    """,
+)
+def test_catalogue(town):
+    return {model.__name__: town.make(model) for model in PUBLIC}
+
+
+def make_stations(town):
+    return {
+        "the club's": town.make(Station, group=town.club),
+        "the unit's": town.make(Station, group=town.unit),
+        "there": town.make(Station, group=town.make(Group, place=town.there), place_path=town.there.path),
+    }
+
+
+@access_table(
+    Station,
+    """
+    query: kept_by | check: kept
+        the club's      STAFF leader
+        the unit's      STAFF unit
+        there           OTHER_STAFF office
+    check: keeps need_keeper
+        the club's      STAFF system leader
+        the unit's      STAFF system unit
+        there           OTHER_STAFF office system
+    """,
+    kept_by=lambda viewer: stations.kept_by(viewer, TODAY),
+    kept=lambda viewer, station: stations.kept(viewer, station.uuid, NOW) == station,
+    keeps=lambda viewer, station: stations.keeps(viewer, station, NOW),
+    need_keeper=lambda viewer, station: stations.need_keeper(viewer, station, NOW) is None,
+)
+def test_keepers_of_a_station(town):
+    return make_stations(town)
+
+
+@access_table(
+    Facility,
+    """
+    query: possible
+        any     STAFF
+    """,
+    possible=lambda viewer: stations.possible(viewer, TODAY),
+)
+def test_who_may_open_a_station(town):
+    return {"library": town.make(Facility, need="library", starts_on=LONG_AGO)}
+
+
+@access_table(
+    Loan,
+    """
+    visible: list read | may: read
+        from the club           resident STAFF leader
+        from the unit           resident STAFF unit
+        from there              resident OTHER_STAFF office
+        borrower forgotten      STAFF leader
+    visible: own
+        borrower forgotten      NOBODY
+        any other               resident
+    visible: desk | may: lend
+        from the club           STAFF leader
+        from the unit           STAFF unit
+        from there              OTHER_STAFF office
+        borrower forgotten      STAFF leader
+    """,
+)
+def test_loan(town):
+    clubs, units, there = make_stations(town).values()
+    return {
+        "from the club": town.make(Loan, station=clubs, person=town.resident),
+        "from the unit": town.make(Loan, station=units, person=town.resident),
+        "from there": town.make(Loan, station=there, person=town.resident),
+        "borrower forgotten": town.make(Loan, station=clubs, state="back"),
+    }

@@ -1,0 +1,88 @@
+"""Who sees surveys, their answers and the doors that were drawn."""
+
+from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWords
+from mulin.apps.surveys.queries import frame, surveys
+from mulin.core.records.models import Thread
+from tests.access.tables import access_table
+
+
+@access_table(
+    Survey,
+    """
+    visible: list read | may: read
+        draft                       NOBODY
+        draft for the sub-district  NOBODY
+        any other                   EVERYBODY
+    visible: desk
+        draft                       secretary office
+        draft for the sub-district  office
+        open in the sub-district    STAFF OTHER_STAFF
+        any other                   STAFF
+    visible: export
+        published                   secretary office
+        any other                   NOBODY
+    may: survey.run
+        draft for the sub-district  office
+        open in the sub-district    office
+        any other                   secretary office
+    may: voice.record
+        draft for the sub-district  office
+        open in the sub-district    office
+        any other                   STAFF
+    """,
+)
+def test_survey(town):
+    def survey(state, place=town.here):
+        return town.make(Survey, state=state, place=place, thread=town.make(Thread, public=state != "draft"))
+
+    return {
+        **{state: survey(state) for state in Survey.State.values},
+        "open in one building": survey("open", town.building),
+        "draft for the sub-district": survey("draft", town.street),
+        "open in the sub-district": survey("open", town.street),
+    }
+
+
+@access_table(
+    SurveyAnswer,
+    """
+    visible: list read export
+        typed by the worker     worker
+        sent from the web       NOBODY
+    may: read
+        any                     NOBODY
+    may: voice.record
+        any                     STAFF
+    """,
+)
+def test_answer(town):
+    return {
+        "typed by the worker": town.make(SurveyAnswer, person=town.resident, by=town.ref("worker")),
+        "sent from the web": town.make(SurveyAnswer, by=""),
+    }
+
+
+@access_table(
+    SurveyWords,
+    """
+    check: words
+        any     STAFF
+    """,
+    words=lambda viewer, row: row in surveys.words(viewer, row.answer.survey),
+)
+def test_free_text(town):
+    answer = town.make(SurveyAnswer, survey=town.make(Survey, place=town.street))
+    return {"written here, in a survey of the sub-district": town.make(SurveyWords, answer=answer)}
+
+
+@access_table(
+    Invitation,
+    """
+    check: doors
+        any     STAFF
+    """,
+    doors=lambda viewer, row: row in frame.doors(viewer, row.survey),
+)
+def test_drawn_door(town):
+    survey = town.make(Survey, place=town.street)
+    return {"drawn here, in a survey of the sub-district": town.make(Invitation, survey=survey, stratum="flats")}

@@ -1,0 +1,78 @@
+"""Who sees help, accounts and skills of the time bank."""
+
+from mulin.apps.timebank.models import Application, Help, Holder, Signature, Skill
+from mulin.apps.timebank.queries import helps
+from tests.access.tables import access_table
+
+
+@access_table(
+    Help,
+    """
+    visible: list read | may: read
+        asked for           resident STAFF
+        offered             neighbour STAFF
+        given               resident neighbour STAFF
+        given there         resident neighbour OTHER_STAFF office
+    visible: desk | may: hours.keep
+        given there         OTHER_STAFF office
+        any other           STAFF
+    query: given
+        given               STAFF
+        given there         OTHER_STAFF office
+        any other           NOBODY
+    """,
+    given=lambda viewer: helps.of_state(viewer, "given"),
+)
+def test_help(town):
+    resident, neighbour = town.resident, town.people["neighbour"]
+    return {
+        "asked for": town.make(Help, state="asked", served=resident),
+        "offered": town.make(Help, state="offered", helper=neighbour),
+        "given": town.make(Help, state="given", served=resident, helper=neighbour),
+        "given there": town.make(Help, state="given", served=resident, helper=neighbour, place_path=town.there.path),
+    }
+
+
+@access_table(
+    (Holder, Application),
+    """
+    visible: list read | may: read
+        any     resident STAFF
+    visible: desk | may: hours.keep
+        any     STAFF
+    """,
+)
+def test_account_and_application(town):
+    return {
+        "account": town.make(Holder, person=town.resident),
+        "gift to the neighbour": town.make(Application, person=town.resident, to=town.people["neighbour"]),
+    }
+
+
+@access_table(
+    Skill,
+    """
+    visible: list read | may: read
+        the resident's          EVERYBODY
+        of somebody who left    NOBODY
+    may: withdraw
+        the resident's          resident STAFF
+        of somebody who left    moved_away STAFF
+    """,
+)
+def test_skill(town):
+    return {
+        "the resident's": town.make(Skill, person=town.resident),
+        "of somebody who left": town.make(Skill, person=town.people["moved_away"]),
+    }
+
+
+@access_table(
+    Signature,
+    """
+    visible: read | may: read sign
+        any     STAFF
+    """,
+)
+def test_signature_of_a_settlement(town):
+    return {"for the community": town.make(Signature)}

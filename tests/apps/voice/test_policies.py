@@ -1,0 +1,217 @@
+"""Who sees voices, matters, printed forms and formal complaints."""
+
+from mulin.apps.voice.models import (
+    CallRequest,
+    Commitment,
+    Evaluation,
+    Matter,
+    Petition,
+    Round,
+    Sheet,
+    Voice,
+    VoiceLink,
+)
+from mulin.apps.voice.queries import petitions, ringing, voices
+from mulin.core.records.models import Thread
+from tests.access.tables import access_table
+from tests.access.town import HOUR, NOW, SLIP
+
+
+@access_table(
+    Voice,
+    """
+    visible: list read search export print | may: read
+        the resident's                  resident STAFF
+        said for her by the housemate   resident STAFF
+        with a slip                     slip_holder STAFF
+        the unit's                      unit STAFF
+        hers, about a place there       resident OTHER_STAFF office
+        of somebody who left            moved_away STAFF
+        written by the former worker    STAFF
+        complaint about the secretary   resident worker office
+        the same, withdrawn             resident worker office
+    may: own | check: own_page
+        with a slip                     slip_holder
+        the unit's                      unit
+        of somebody who left            moved_away
+        written by the former worker    NOBODY
+        any other                       resident
+    may: voice.record matter.open
+        hers, about a place there       OTHER_STAFF office
+        complaint about the secretary   worker office
+        the same, withdrawn             worker office
+        any other                       STAFF
+    may: voice.judge
+        hers, about a place there       OTHER_STAFF office caller
+        complaint about the secretary   worker office caller
+        the same, withdrawn             worker office caller
+        any other                       STAFF caller
+    query: waiting
+        hers, about a place there       OTHER_STAFF office
+        complaint about the secretary   NOBODY
+        the same, withdrawn             NOBODY
+        any other                       STAFF
+    """,
+    own_page=lambda viewer, voice: voices.own(viewer, voice.thread.number),
+    waiting=voices.waiting,
+)
+def test_voice(town):
+    def complain(state):
+        voice = town.make(Voice, speaker=town.resident, state=state)
+        return town.make(Petition, voice=voice, aside=f"{town.ref('other_worker')} {town.ref('secretary')}").voice
+
+    return {
+        "the resident's": town.make(Voice, speaker=town.resident),
+        "said for her by the housemate": town.make(Voice, speaker=town.resident, spoken_by=town.people["housemate"]),
+        "with a slip": town.make(Voice, thread=town.make(Thread, number=SLIP)),
+        "the unit's": town.make(Voice, speaker_group=town.unit),
+        "hers, about a place there": town.make(Voice, speaker=town.resident, place=town.there),
+        "of somebody who left": town.make(Voice, speaker=town.people["moved_away"]),
+        "written by the former worker": town.make(Voice, recorded_by=town.ref("former_worker")),
+        "complaint about the secretary": complain("referred"),
+        "the same, withdrawn": complain("withdrawn"),
+    }
+
+
+@access_table(
+    Voice,
+    """
+    visible: list read | may: read
+        to be asked                             STAFF caller
+        judged with the caller, still open      STAFF caller
+        judged with her today, now closed       STAFF caller
+        the speaker has left                    STAFF moved_away
+        any other                               STAFF
+    query: to_ring
+        to be asked                             STAFF caller
+        any other                               NOBODY
+    query: judged_today
+        judged with her today, now closed       caller
+        judged with the worker today            worker
+        any other                               NOBODY
+    """,
+    to_ring=lambda viewer: ringing.to_ring(viewer, now=NOW),
+    judged_today=lambda viewer: [row.voice for row in ringing.judged_today(viewer, now=NOW)],
+)
+def test_the_caller_sees_only_whom_she_has_to_ring(town):
+    def link(phase, speaker=None, **more):
+        voice = town.make(Voice, state="linked", speaker=speaker or town.add_person())
+        return town.make(VoiceLink, voice=voice, matter=town.make(Matter, phase=phase, round=1), **more)
+
+    def judge(phase, role, at):
+        row = link(phase)
+        return town.make(Evaluation, voice=row.voice, matter=row.matter, round=1, by=town.ref(role), at=at).voice
+
+    midnight = NOW - 7 * HOUR
+    return {
+        "waiting": town.make(Voice),
+        "not delivered yet": link("promised").voice,
+        "to be asked": link("done").voice,
+        "taken out of the matter": link("done", undone_at=NOW).voice,
+        "the speaker has left": link("done", town.people["moved_away"]).voice,
+        "judged with the worker today": judge("done", "worker", NOW),
+        "judged with the caller, still open": judge("done", "caller", midnight - HOUR),
+        "judged with her today, now closed": judge("closed", "caller", midnight),
+        "judged with her yesterday, now closed": judge("closed", "caller", midnight - HOUR),
+    }
+
+
+@access_table(
+    Matter,
+    """
+    visible: list read search export print | may: read
+        any                             EVERYBODY
+    may: answer
+        any                             STAFF unit
+    may: owe
+        the other unit promised a part  STAFF unit other_unit
+        any other                       STAFF unit
+    may: take
+        offered to the other unit       STAFF other_unit
+        any other                       NOBODY
+    may: reply
+        the unit's                      STAFF unit
+        offered to the other unit       STAFF unit
+        it was asked and kept silent    STAFF unit
+        any other                       STAFF unit other_unit
+    may: work
+        the unit's                      STAFF unit
+        it was asked and kept silent    STAFF unit
+        any other                       STAFF unit other_unit
+    may: matter.open voice.record
+        any                             STAFF
+    may: matter.steer
+        any                             office
+    """,
+)
+def test_matter(town):
+    def promise(**more):
+        return town.make(Commitment, matter=town.make(Matter, holder=town.unit), owner=town.other_unit, **more).matter
+
+    def ask(**more):
+        return town.make(Round, matter=town.make(Matter, holder=town.unit), unit=town.other_unit, **more).matter
+
+    return {
+        "the unit's": town.make(Matter, holder=town.unit),
+        "offered to the other unit": town.make(Matter, holder=town.unit, handover=str(town.other_unit.uuid)),
+        "the other unit promised a part": promise(),
+        "it delivered its part": promise(delivered_at=NOW),
+        "its part was dropped": promise(dropped_at=NOW),
+        "it answered in an earlier round": ask(answered_at=NOW),
+        "it was asked and kept silent": ask(),
+    }
+
+
+@access_table(
+    Sheet,
+    """
+    visible: list type | may: read voice.record
+        any     STAFF
+    """,
+)
+def test_printed_form(town):
+    return {"form": town.make(Sheet)}
+
+
+@access_table(
+    Petition,
+    """
+    visible: desk | may: matter.steer | query: at_desk
+        the resident's              office secretary
+        with a slip                 office secretary
+        about the office            secretary
+        the secretary's own         office
+    may: read
+        the resident's              office secretary resident
+        with a slip                 office secretary slip_holder
+        about the office            secretary resident
+        the secretary's own         office secretary
+    """,
+    at_desk=petitions.at_desk,
+)
+def test_formal_complaint(town):
+    """Here the secretary also has the office's role, so that somebody who lives here handles complaints."""
+    town.add_role("secretary", "office", town.street)
+
+    def complain(aside="", **voice):
+        return town.make(Petition, voice=town.make(Voice, state="referred", **voice), aside=aside)
+
+    return {
+        "the resident's": complain(speaker=town.resident),
+        "with a slip": complain(thread=town.make(Thread, number=SLIP)),
+        "about the office": complain(f"{town.ref('worker')} {town.ref('office')}", speaker=town.resident),
+        "the secretary's own": complain(speaker=town.people["secretary"]),
+    }
+
+
+@access_table(
+    CallRequest,
+    """
+    query: calls
+        open    STAFF
+        done    NOBODY
+    """,
+    calls=voices.calls,
+)
+def test_call_that_a_unit_asks_for(town):
+    return {"open": town.make(CallRequest, unit=town.unit), "done": town.make(CallRequest, unit=town.unit, done_at=NOW)}

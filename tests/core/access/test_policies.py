@@ -1,0 +1,100 @@
+"""Who sees logins, grants, cards, keys and the access log."""
+
+from mulin.core.access import queries
+from mulin.core.access.models import ApiKey, Card, Login, Look, RoleGrant
+from tests.access.tables import access_table
+
+
+@access_table(
+    Login,
+    """
+    visible: list read | may: read
+        the worker's            worker STEWARDS
+        the other worker's      other_worker steward
+        the office's            office steward
+        the unit's              unit STEWARDS
+        the other unit's        other_unit steward
+        the resident's          resident STEWARDS
+        of a resident there     steward
+        closed                  STEWARDS
+    may: change
+        the worker's            STEWARDS
+        the unit's              STEWARDS
+        the resident's          STEWARDS
+        closed                  STEWARDS
+        any other               steward
+    visible: name
+        the worker's            STAFF OTHER_STAFF STEWARDS caller deputy
+        the other worker's      STAFF OTHER_STAFF STEWARDS caller deputy
+        the office's            STAFF OTHER_STAFF STEWARDS caller deputy
+        any other               NOBODY
+    """,
+)
+def test_login(town):
+    return {
+        "the worker's": town.logins["worker"],
+        "the other worker's": town.logins["other_worker"],
+        "the office's": town.logins["office"],
+        "the unit's": town.logins["unit"],
+        "the other unit's": town.logins["other_unit"],
+        "the resident's": town.logins["resident"],
+        "of a resident there": town.make(Login, kind="resident", person=town.add_person(at=town.there)),
+        "closed": town.make(Login, kind="staff", place=town.here, is_active=False),
+    }
+
+
+@access_table(
+    RoleGrant,
+    """
+    visible: read | may: read change
+        for the community       STEWARDS
+        for the sub-district    steward
+    """,
+)
+def test_role_grant(town):
+    return {
+        "for the community": town.logins["worker"].role_grants.get(),
+        "for the sub-district": town.logins["office"].role_grants.get(),
+    }
+
+
+@access_table(
+    Card,
+    """
+    visible: read print | may: read card.issue
+        the resident's          STAFF
+        of a resident there     OTHER_STAFF office
+    """,
+)
+def test_card(town):
+    return {
+        "the resident's": town.make(Card, person=town.resident),
+        "of a resident there": town.make(Card, person=town.add_person(at=town.there)),
+    }
+
+
+@access_table(
+    Look,
+    """
+    visible: list | may: read
+        at the resident     resident steward
+    query: looks_at
+        at the resident     resident
+    may: change
+        at the resident     NOBODY
+    """,
+    looks_at=queries.looks_at,
+)
+def test_look(town):
+    return {"at the resident": town.make(Look, subject=town.resident.uuid, viewer=town.ref("worker"))}
+
+
+@access_table(
+    ApiKey,
+    """
+    visible: list read | may: read revoke
+        any     steward
+    """,
+)
+def test_api_key(town):
+    return {"key": town.make(ApiKey)}

@@ -1,0 +1,161 @@
+"""The verbs of each role, and the viewer that a login, its grants and its session give."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+import pytest
+from django.contrib.auth.models import AnonymousUser
+from django.http import Http404, HttpResponse
+from django.test import RequestFactory
+
+from mulin.core.access import sessions
+from mulin.core.access.capabilities import ROLES, VERBS
+from mulin.core.access.models import Login, RoleGrant, SecondFactor
+from mulin.core.access.viewers import SLIPS, ViewerMiddleware, viewer_by_ref, viewer_of
+from mulin.core.gate import PASSER_BY, Grant, Viewer
+from tests.access.town import HOUR, LONG_AGO, NOW, TODAY, Town
+
+VERBS_OF_ROLES = """
+                        worker  secretary  office  callback  deputy  steward
+    voice.record          x        x         x        .        .       .
+    voice.read            x        x         x        .        .       .
+    voice.judge           x        x         x        x        .       .
+    matter.open           x        x         x        .        .       .
+    matter.steer          .        .         x        .        .       .
+    survey.run            .        x         x        .        .       .
+    brief.write           .        .         x        .        x       .
+    people.read           x        x         x        .        .       x
+    people.edit           x        x         x        .        .       .
+    people.erase          .        x         x        .        .       .
+    places.edit           .        x         x        .        .       x
+    map.edit              x        x         x        .        .       .
+    meeting.call          .        x         x        .        .       .
+    election.run          .        x         x        .        .       .
+    collective.keep       .        x         x        .        .       .
+    care.work             x        x         x        .        .       .
+    care.confirm          x        x         x        x        .       .
+    care.trust            .        x         x        .        .       .
+    card.issue            x        x         x        .        .       .
+    hours.keep            x        x         x        .        .       .
+    activity.run          x        x         x        .        .       .
+    association.file      .        .         x        .        .       .
+    things.lend           x        x         x        .        .       .
+    press.write           x        x         x        .        .       .
+    press.publish         .        x         x        .        .       .
+    access.manage         .        .         .        .        .       x
+    office.see            .        .         x        .        .       .
+    rules.set             .        .         x        .        .       x
+    system.run            .        .         .        .        .       x
+"""
+
+
+@pytest.fixture
+def town(db, time_machine) -> Town:
+    time_machine.move_to(NOW, tick=False)
+    return Town()
+
+
+def grant(town: Town, role: str, **more: object) -> RoleGrant:
+    """A role in the resident's community, for a new login."""
+    login = town.make(Login, kind="staff", place=town.here)
+    return town.make(RoleGrant, **{"login": login, "role": role, "starts_on": LONG_AGO, **more})
+
+
+def days_with_powers(login: Login) -> list[int]:
+    """Of the first six days of March."""
+    return [day for day in range(1, 7) if viewer_of(login, today=date(2026, 3, day)).grants]
+
+
+def test_each_role_gives_the_verbs_of_its_column_at_its_place(town):
+    roles, *lines = (line.split() for line in VERBS_OF_ROLES.strip().splitlines())
+    assert set(roles) == ROLES.keys()
+    assert {verb for verb, *_marks in lines} == VERBS.keys()
+    for column, role in enumerate(roles):
+        expected = {Grant(verb, "BG/GH/") for verb, *marks in lines if marks[column] == "x"}
+        assert set(viewer_of(grant(town, role).login, today=TODAY).grants) == expected, role
+
+
+def test_a_grant_holds_from_its_first_day_to_its_last_unless_it_is_taken_away(town):
+    second, fourth = date(2026, 3, 2), date(2026, 3, 4)
+    assert days_with_powers(grant(town, "worker", starts_on=second, ends_on=fourth).login) == [2, 3, 4]
+    assert days_with_powers(grant(town, "worker", starts_on=fourth).login) == [4, 5, 6]
+    assert days_with_powers(grant(town, "worker", ends_on=fourth, ended_at=NOW).login) == []
+    assert days_with_powers(grant(town, "a role that no longer exists").login) == []
+
+
+def test_a_stand_in_loses_her_powers_with_the_colleague(town):
+    present, dismissed, closed = grant(town, "worker"), grant(town, "worker", ended_at=NOW), grant(town, "worker")
+    Login.objects.filter(pk=closed.login_id).update(is_active=False)
+    stand_ins = [grant(town, "worker", stands_for=one, ends_on=TODAY).login for one in (present, dismissed, closed)]
+    assert [days_with_powers(login) for login in stand_ins] == [[1, 2], [], []]
+
+
+def test_a_viewer_names_her_login_person_home_and_unit(town):
+    def who(role):
+        viewer = town.viewers[role]
+        return viewer.ref, viewer.name, viewer.person, viewer.home, viewer.groups, viewer.slips
+
+    resident, worker, unit = str(town.resident.uuid), str(town.people["worker"].uuid), str(town.unit.uuid)
+    assert who("resident") == (town.ref("resident"), "resident", resident, "BG/GH/", set(), set())
+    assert who("worker") == (town.ref("worker"), "worker", worker, "BG/GH/", set(), set())
+    assert who("office") == (town.ref("office"), "office", "", "", set(), set())
+    assert who("unit") == (town.ref("unit"), "unit", "", "", {unit}, set())
+
+
+def test_the_login_of_a_merged_record_is_the_person_who_was_kept(town):
+    kept = town.add_person(at=town.there)
+    viewer = viewer_of(town.make(Login, kind="resident", person=town.add_person(merged_into=kept)), today=TODAY)
+    assert (viewer.person, viewer.home) == (str(kept.uuid), "BG/GHX/")
+
+
+def test_a_job_runs_with_the_powers_that_its_asker_has_on_that_day(town):
+    assert viewer_by_ref(town.ref("secretary"), today=TODAY).can("meeting.call", "BG/GH/")
+    assert viewer_by_ref(town.ref("secretary"), today=TODAY + timedelta(days=1)).grants == ()
+    Login.objects.filter(username="secretary").update(is_active=False)
+    with pytest.raises(Http404):
+        viewer_by_ref(town.ref("secretary"), today=TODAY)
+
+
+def open_session(client, login: Login | None, how: str = sessions.PASSWORD, factor: SecondFactor | None = None):
+    """A request in a new session, in which the secret of one slip was shown."""
+    request = RequestFactory().get("/")
+    request.session, request.user = client.session, AnonymousUser()
+    if login:
+        sessions.sign_in(request, Login.objects.get(pk=login.pk), how=how, factor=factor)
+    request.session[SLIPS] = ["slip"]
+    return request
+
+
+def find_viewer(request) -> Viewer:
+    ViewerMiddleware(lambda passed: HttpResponse(passed.viewer.ref))(request)
+    return request.found_viewer
+
+
+def test_a_worker_has_her_powers_only_after_her_own_second_factor_and_never_by_card(town, client):
+    worker = town.logins["worker"]
+    hers, another = (SecondFactor.objects.create(user=one, confirmed=True) for one in (worker, town.logins["office"]))
+
+    def verbs(**how):
+        viewer = find_viewer(open_session(client, worker, **how))
+        assert (viewer.ref, viewer.slips) == (town.ref("worker"), {"slip"})
+        return viewer.verbs
+
+    assert "voice.read" in verbs(factor=hers)  # her grant begins today, which in UTC is tomorrow
+    assert verbs() == set()
+    assert verbs(factor=another) == set()
+    assert verbs(how=sessions.CARD, factor=hers) == set()
+
+
+def test_a_card_does_not_speak_for_a_unit(town, client):
+    unit = town.logins["unit"]
+    assert find_viewer(open_session(client, unit)).groups == {str(town.unit.uuid)}
+    assert find_viewer(open_session(client, unit, sessions.CARD)).groups == set()
+
+
+def test_without_a_login_only_slips_count_and_an_expired_session_keeps_nothing(town, client, time_machine):
+    assert find_viewer(open_session(client, None)) == Viewer(slips=frozenset({"slip"}))
+    request = open_session(client, town.logins["unit"])
+    time_machine.move_to(NOW + 12 * HOUR, tick=False)
+    assert find_viewer(request) == PASSER_BY
+    assert not request.user.is_authenticated

@@ -1,0 +1,70 @@
+"""Who sees meetings, who came to them and who was asked."""
+
+from mulin.core.groups.models import Office
+from mulin.core.meetings.models import Attendance, Invitation, Listed, Meeting, Objection
+from mulin.core.meetings.queries.standing import roll
+from tests.access.tables import access_table
+
+
+@access_table(
+    (Meeting, Objection),
+    """
+    visible: list read export | may: read
+        any                     EVERYBODY
+    may: keep
+        of the sub-district     office
+        any other               secretary office
+    """,
+)
+def test_meeting_and_objection_to_its_minutes(town):
+    return {
+        "of the community": town.make(Meeting),
+        "of the sub-district": town.make(Meeting, place=town.street),
+        "objection": town.make(Objection),
+    }
+
+
+@access_table(
+    Attendance,
+    """
+    visible: list read | may: read keep
+        any     secretary office
+    """,
+)
+def test_attendance(town):
+    return {"the resident's": town.make(Attendance, person=town.resident)}
+
+
+@access_table(
+    Listed,
+    """
+    visible: list read | may: read | check: roll
+        agreed to be named      EVERYBODY
+        did not agree           secretary office
+    may: keep
+        any                     secretary office
+    """,
+    roll=lambda viewer, row: row in roll(row.meeting, viewer),
+)
+def test_list_of_those_entitled(town):
+    return {
+        "agreed to be named": town.make(Listed, person=town.resident, named=True),
+        "did not agree": town.make(Listed, person=town.resident, named=False),
+    }
+
+
+@access_table(
+    Invitation,
+    """
+    visible: read | may: read
+        any                         EVERYBODY
+    visible: answer | may: answer
+        to the unit                 unit secretary office
+        to the other unit's head    other_unit secretary office
+    """,
+)
+def test_invitation(town):
+    return {
+        "to the unit": town.make(Invitation, unit=town.unit),
+        "to the other unit's head": town.make(Invitation, office=town.make(Office, group=town.other_unit)),
+    }

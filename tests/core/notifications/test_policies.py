@@ -1,0 +1,42 @@
+"""Who sees what a resident is told, and how she wants to be told."""
+
+from mulin.apps.voice.models import Petition, Voice
+from mulin.core.notifications import policies
+from mulin.core.notifications.models import Follow, Notification, Wish
+from tests.access.tables import access_table
+
+
+@access_table(
+    Notification,
+    """
+    visible: list read | may: read
+        to the resident                         resident STAFF
+        to somebody unregistered                STAFF
+        of a complaint about the secretary      resident worker office
+    may: tell | query: worked_by
+        of a complaint about the secretary      worker office
+        any other                               STAFF
+    """,
+    worked_by=lambda viewer: Notification.objects.filter(policies.worked_by(viewer)),
+)
+def test_notification(town):
+    complaint = town.make(Voice, speaker=town.resident, state="referred")
+    town.make(Petition, voice=complaint, aside=town.ref("secretary"))
+    return {
+        "to the resident": town.make(Notification, person=town.resident),
+        "to somebody unregistered": town.make(Notification),
+        "of a complaint about the secretary": town.make(
+            Notification, person=town.resident, app="voice", about=complaint.thread.number
+        ),
+    }
+
+
+@access_table(
+    (Wish, Follow),
+    """
+    visible: list read | may: read change
+        any     resident STAFF
+    """,
+)
+def test_wish_and_follow(town):
+    return {"wish": town.make(Wish, person=town.resident), "follow": town.make(Follow, person=town.resident)}

@@ -1,0 +1,102 @@
+"""Who sees residents, their households, consents, requests and certificates."""
+
+from mulin.core.people import queries
+from mulin.core.people.models import Consent, DataRequest, Delegation, Household, Merge, Person, Proof
+from tests.access.tables import access_table
+
+
+@access_table(
+    Person,
+    """
+    visible: list read search | may: read
+        the resident                resident STAFF STEWARDS
+        moved away                  moved_away STAFF STEWARDS
+        lives there                 OTHER_STAFF office steward
+        there, second home here     OTHER_STAFF STAFF STEWARDS
+        there, once entered here    OTHER_STAFF office steward
+    may: people.edit card.issue
+        the resident                STAFF
+        moved away                  STAFF
+        any other                   OTHER_STAFF office
+    query: herself
+        the resident                resident
+        moved away                  moved_away
+        any other                   NOBODY
+    """,
+    herself=lambda viewer: [queries.herself(viewer)],
+)
+def test_person(town):
+    def merged(*, two_homes):
+        kept = town.add_person(at=town.there)
+        return town.make(Merge, kept=kept, other=town.add_person(merged_into=kept), two_homes=two_homes).kept
+
+    return {
+        "the resident": town.resident,
+        "moved away": town.people["moved_away"],
+        "lives there": town.add_person(at=town.there),
+        "there, second home here": merged(two_homes=True),
+        "there, once entered here": merged(two_homes=False),
+    }
+
+
+@access_table(
+    Household,
+    """
+    visible: read | may: read | check: households_at
+        any     STAFF STEWARDS
+    may: people.edit
+        any     STAFF
+    """,
+    households_at=lambda viewer, row: row in queries.households_at(row.door, viewer=viewer),
+)
+def test_household(town):
+    return {"the resident's": town.resident.household}
+
+
+@access_table(
+    (Consent, Delegation),
+    """
+    visible: read | may: read
+        any     resident STAFF STEWARDS
+    may: withdraw
+        any     resident STAFF
+    """,
+)
+def test_consent_and_delegation(town):
+    return {
+        "given for her by the housemate": town.make(Consent, person=town.resident, given_by=town.people["housemate"]),
+        "to the neighbour": town.make(Delegation, principal=town.resident, delegate=town.people["neighbour"]),
+    }
+
+
+@access_table(
+    DataRequest,
+    """
+    visible: list read | may: read | query: requests
+        the resident's          resident STAFF
+        of somebody erased      STAFF
+    may: people.edit
+        any                     STAFF
+    may: people.erase
+        any                     secretary office
+    """,
+    requests=queries.requests,
+)
+def test_data_request(town):
+    return {
+        "the resident's": town.make(DataRequest, person=town.resident, delegate=town.people["neighbour"]),
+        "of somebody erased": town.make(DataRequest),
+    }
+
+
+@access_table(
+    Proof,
+    """
+    visible: read print | may: read
+        any     resident STAFF
+    visible: desk | may: hours.keep
+        any     STAFF
+    """,
+)
+def test_proof(town):
+    return {"the resident's": town.make(Proof, person=town.resident)}

@@ -1,0 +1,57 @@
+"""Who sees places and who changes the map."""
+
+from mulin.core.places import queries
+from mulin.core.places.models import Facility, Place, WayEdit
+from mulin.core.places.permission import need_at
+from tests.access.tables import access_table
+
+
+@access_table(
+    Place,
+    """
+    visible: list read search export | may: read
+        door                STAFF STEWARDS
+        any other           EVERYBODY
+    may: places.edit
+        sub-district        office steward
+        other community     other_secretary office steward
+        any other           secretary office STEWARDS
+    check: need_at
+        sub-district        office system
+        other community     OTHER_STAFF office system
+        any other           STAFF system
+    query: places_for
+        sub-district        office
+        community           STAFF
+        other community     OTHER_STAFF office
+        any other           NOBODY
+    query: communities_for
+        community           STAFF
+        other community     OTHER_STAFF office
+        any other           NOBODY
+    """,
+    need_at=lambda viewer, place: need_at(viewer, "people.edit", place.path) is None,
+    places_for=lambda viewer: queries.places_for(viewer, "people.edit"),
+    communities_for=lambda viewer: queries.communities_for(viewer, "people.edit"),
+)
+def test_place(town):
+    return {
+        "sub-district": town.street,
+        "community": town.here,
+        "other community": town.there,
+        "building": town.building,
+        "door": town.resident.place,
+    }
+
+
+@access_table(
+    (Facility, WayEdit),
+    """
+    visible: list read search | may: read
+        any     EVERYBODY
+    may: change
+        any     STAFF
+    """,
+)
+def test_facility_and_way(town):
+    return {"facility": town.make(Facility), "way": town.make(WayEdit)}

@@ -1,0 +1,76 @@
+"""The gate itself: where a grant holds, and that hidden and missing rows look alike."""
+
+from __future__ import annotations
+
+import pytest
+from django.http import Http404
+
+from mulin.core import gate
+from mulin.core.access.models import Attempt
+from mulin.core.gate import Grant, Viewer
+from mulin.core.people.models import Person
+from mulin.core.places.models import Place
+from tests.access.town import Town
+
+PATHS = ("BG/", "BG/GH/", "BG/GH/3/", "BG/GHX/", "BG/YX/")
+
+
+@pytest.mark.parametrize(
+    ("grants", "expected"),
+    [
+        ([], []),
+        ([Grant("other.verb", "BG/")], []),
+        ([Grant("other.verb")], []),
+        ([Grant("the.verb", "BG/GH/")], ["BG/GH/", "BG/GH/3/"]),
+        ([Grant("the.verb", "BG/GH/3/"), Grant("other.verb", "BG/")], ["BG/GH/3/"]),
+        ([Grant("the.verb", "BG/GH/3/"), Grant("the.verb", "BG/YX/")], ["BG/GH/3/", "BG/YX/"]),
+        ([Grant("the.verb", "BG/")], list(PATHS)),
+        ([Grant("the.verb", "BG/YX/"), Grant("the.verb")], list(PATHS)),
+        ([Grant("the.verb", "GH/")], []),
+    ],
+)
+def test_a_grant_holds_for_its_verb_at_its_place_and_below(db, grants, expected):
+    Place.objects.bulk_create(Place(code=str(number), path=path) for number, path in enumerate(PATHS))
+    viewer = Viewer(grants=tuple(grants))
+    assert [path for path in PATHS if viewer.can("the.verb", path)] == expected
+    for scope in (viewer.scope("the.verb", "path"), viewer.scope("the.verb", "path", "below")):
+        assert sorted(Place.objects.filter(scope).values_list("path", flat=True)) == expected
+
+
+def test_a_verb_is_held_somewhere_whatever_its_place():
+    viewer = Viewer(grants=(Grant("the.verb", "BG/GH/3/"),))
+    assert (viewer.can_somewhere("the.verb"), viewer.can_somewhere("other.verb")) == (True, False)
+
+
+def test_hidden_missing_and_forbidden_rows_all_answer_404(db):
+    town = Town()
+    everybody, uuid = Person.objects.all(), town.people["neighbour"].uuid
+    assert gate.get(everybody, town.viewers["worker"], "read", uuid=uuid) == town.people["neighbour"]
+    with pytest.raises(Http404):
+        gate.get(everybody, town.viewers["resident"], "read", uuid=uuid)
+    with pytest.raises(Http404):
+        gate.get(everybody, town.viewers["worker"], "read", name="nobody")
+    gate.need(town.viewers["resident"], "read", town.resident)
+    with pytest.raises(Http404):
+        gate.need(town.viewers["resident"], "people.edit", town.resident)
+
+
+def test_get_asks_the_policy_for_its_purpose(db):
+    town = Town()
+    pairs, helper = type(town.pairs["helper"]).objects.all(), town.viewers["helper"]
+    assert gate.get(pairs, helper, "read") == town.pairs["helper"]
+    with pytest.raises(Http404):
+        gate.get(pairs, helper, "asked")
+
+
+def test_a_model_without_a_policy_is_an_error_and_never_open():
+    with pytest.raises(KeyError):
+        gate.visible(Attempt.objects.all(), gate.SYSTEM, "list")
+    with pytest.raises(KeyError):
+        gate.may(gate.SYSTEM, "read", Attempt())
+
+
+def test_registering_names_the_policy_of_one_model(monkeypatch):
+    monkeypatch.setattr(gate, "_policies", {})
+    gate.register(Attempt, gate.Public())
+    assert gate.policies() == {Attempt: gate.Public()}
