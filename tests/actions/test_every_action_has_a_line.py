@@ -1,0 +1,91 @@
+"""Every action has a line in a `test_action_permissions.py`, and the lines of unchecked ones are true."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+from collections import Counter
+from functools import cache
+from importlib import import_module
+from pathlib import Path
+
+from tests.actions.lines import Action, Open, Step
+from tests.actions.scene import name_of
+
+ROOT = Path(__file__).parents[2]
+ONLY_RUN_BY_THE_OPERATOR = ("mulin.project.bench.", "mulin.project.demo.")
+LAZY = ("Iterator[", "Generator[", "AbstractContextManager[")
+
+
+def module_name(path: Path, root: Path) -> str:
+    return ".".join(path.relative_to(root).with_suffix("").parts).removesuffix(".__init__")
+
+
+def is_action(function: ast.FunctionDef) -> bool:
+    """Whether it is public and takes the keyword `by: Viewer`; one that yields is a block or rows for a table."""
+    takes_by = any(
+        argument.arg == "by" and argument.annotation and ast.unparse(argument.annotation).endswith("Viewer")
+        for argument in function.args.kwonlyargs
+    )
+    returns = ast.unparse(function.returns) if function.returns else ""
+    return takes_by and not function.name.startswith("_") and not returns.startswith(LAZY)
+
+
+@cache
+def actions_in_source() -> set[str]:
+    found = set()
+    for path in (ROOT / "src/mulin").rglob("*.py"):
+        text, module = path.read_text(encoding="utf-8"), module_name(path, ROOT / "src")
+        if "Viewer" in text and not module.startswith(ONLY_RUN_BY_THE_OPERATOR):
+            functions = (node for node in ast.parse(text).body if isinstance(node, ast.FunctionDef))
+            found |= {f"{module}.{function.name}" for function in functions if is_action(function)}
+    return found
+
+
+@cache
+def lines() -> list[tuple[Action, str | Open | Step]]:
+    found = []
+    for path in (ROOT / "tests").rglob("test_action_permissions.py"):
+        module = vars(import_module(module_name(path, ROOT)))
+        tables = [test.table for name, test in module.items() if name.startswith("test_")]
+        found += [line for table in (*tables, module.get("UNCHECKED", {})) for line in table.items()]
+    return found
+
+
+def test_every_action_has_a_line() -> None:
+    missing = sorted(actions_in_source() - {name_of(action) for action, _line in lines()})
+    assert not missing, (
+        "Give each of these a line in the test_action_permissions.py of its package (see tests/actions/lines.py): "
+        "in the table of a scenario that calls it with `s.do`, or, if it checks nothing, in UNCHECKED.\n"
+        + "\n".join(missing)
+    )
+
+
+def test_no_action_has_two_lines() -> None:
+    counted = Counter(name_of(action) for action, _line in lines())
+    assert [name for name, count in counted.items() if count > 1] == []
+
+
+def test_the_source_is_searched_for_all_kinds_of_actions() -> None:
+    assert actions_in_source() >= {
+        "mulin.apps.sharing.actions.lending.lend",
+        "mulin.apps.mediation.actions.sign",
+        "mulin.core.access.actions.roles.grant_role",
+        "mulin.core.jobs.ask",
+        "mulin.core.notifications.following.follow",
+    }
+
+
+def test_the_caller_of_a_step_calls_it() -> None:
+    wrong = []
+    for action, line in lines():
+        if isinstance(line, Step):
+            caller = inspect.unwrap(line.caller)
+            names = {
+                node.attr if isinstance(node, ast.Attribute) else node.id
+                for node in ast.walk(ast.parse(inspect.getsource(line.through or inspect.getmodule(caller))))
+                if isinstance(node, ast.Attribute | ast.Name)
+            }
+            if action.__name__ not in names:
+                wrong.append(f"{name_of(caller)} does not call {name_of(action)}")
+    assert wrong == []

@@ -1,0 +1,137 @@
+"""Who may call each action of deliberation."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from functools import partial
+from uuid import UUID
+
+from mulin.apps.deliberation import actions
+from mulin.apps.deliberation.actions import series
+from mulin.apps.deliberation.models import Duty, Series
+from mulin.apps.voice.actions import intake
+from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.rules import Count
+from tests.actions.scene import Scene, who_may
+
+CALLER = "meeting.call"
+
+
+def open_session(s: Scene, procedure: str, about: str = "") -> tuple[str, list[UUID]]:
+    """A meeting nine days later that has begun, and its three seats."""
+    row = meetings.open_meeting(
+        procedure=procedure, title="停车", place=s.world.gh, convenor=s.world.committee, **s.system
+    )
+    how, people = {"number": row.thread.number, **s.system}, (s.world.wang, s.world.li, s.person(f"代表{procedure}"))
+    meetings.add_item(title="北门装道闸", about=about, **how)
+    meetings.call(starts_at=s.now + timedelta(days=9), room="二楼", **how)
+    meetings.send_material(order=1, text="两种报价", **how)
+    if procedure == "council":
+        meetings.enlist(lines=[meetings.Entitled("member", one) for one in people], **how)
+    meetings.post_notice(posted_at=s.now, where="东门", **how)
+    how["now"] = s.wait(days=9)
+    seats = [meetings.sign_in(person=one, **how).uuid for one in people]
+    meetings.open_session(**how)
+    s.party("attendee", s.world.li)
+    return row.thread.number, seats
+
+
+def put_to_the_vote(s: Scene, number: str, seats: list[UUID]) -> UUID:
+    how = {"number": number, **s.system}
+    motion = actions.move(item=1, text="装刷卡道闸", mover=seats[0], **how).uuid
+    actions.second(motion=motion, seat=seats[1], **how)
+    actions.close_debate(motion=motion, **how)
+    return motion
+
+
+@who_may(
+    {
+        actions.ask: CALLER,
+        actions.waive: CALLER,
+        actions.speak: CALLER,
+        actions.note: CALLER,
+        actions.give: CALLER,
+        actions.answer: CALLER,
+        actions.list_options: CALLER,
+        actions.type_slips: CALLER,
+        actions.correct_slip: CALLER,
+        actions.move: CALLER,
+        actions.withdraw: CALLER,
+        actions.amend: CALLER,
+        actions.second: CALLER,
+        actions.close_debate: CALLER,
+        actions.count: CALLER,
+        actions.correct_count: CALLER,
+        actions.reopen: CALLER,
+        actions.carry_on: CALLER,
+        series.join: CALLER,
+    }
+)
+def test_in_the_room(s: Scene) -> None:
+    about = intake.record(words="车没处停", channel="counter", place=s.world.gh, **s.system).voice.thread.number
+    number, seats = open_session(s, "council", about)
+    do = partial(s.do, number=number, by=s.secretary)
+    do(actions.waive, speech=do(actions.ask, item=1, seat=seats[0], side="for").uuid)
+    do(actions.speak, item=1, seat=seats[0], side="for", seconds=60)
+    do(actions.note, words="路灯也坏了", item=1, seat=seats[1])
+    opinion = do(actions.give, item=1, seat=seats[1], side="against", text="太贵")
+    do(actions.answer, opinion=opinion.uuid, answer="adopted", reason="选便宜的")
+    do(actions.list_options, item=1, money=1000, options=[("道闸", 600), ("路灯", 500)])
+    do(actions.type_slips, item=1, text="1")
+    do(actions.correct_slip, item=1, slip=1, text="2")
+
+    do(actions.withdraw, motion=do(actions.move, item=1, text="不装", mover=seats[0]).uuid)
+    motion = actions.move(number=number, item=1, text="装道闸", mover=seats[0], **s.system).uuid
+    do(actions.amend, motion=motion, text="装刷卡道闸")
+    do(actions.second, motion=motion, seat=seats[1])
+    do(actions.close_debate, motion=motion)
+    do(actions.reopen, motion=motion)
+    actions.close_debate(number=number, motion=motion, **s.system)
+    do(actions.count, motion=motion, counts=[Count("hand", 3, 0, 0)])
+    do(actions.correct_count, motion=motion, counts=[Count("hand", 2, 1, 0)], reason="数错了")
+    do(series.join, series=Series.objects.create(title="停车", place_path=s.world.gh.path, begun_at=s.now))
+    do(actions.carry_on, title="再议停车", procedure="council")
+
+
+@who_may(
+    {
+        actions.resolve: CALLER,
+        actions.set_duty: CALLER,
+        actions.strike_duty: CALLER,
+        actions.post: CALLER,
+        actions.object_to: "meeting.call or voice.record",
+        actions.answer_objections: "meeting.call but not objector",
+        actions.put_in_force: CALLER,
+        actions.finish_duty: "meeting.call or owner",
+        actions.appraise: "meeting.call but not owner",
+        actions.revoke: CALLER,
+    }
+)
+def test_a_resolution(s: Scene) -> None:
+    meeting, seats = open_session(s, "council")
+    resolutions = []
+    for _second in range(2):
+        motion = put_to_the_vote(s, meeting, seats)
+        actions.count(number=meeting, motion=motion, counts=[Count("hand", 3, 0, 0)], **s.system)
+        resolutions.append(s.do(actions.resolve, number=meeting, motion=motion, by=s.secretary).thread.number)
+    meetings.dispose(number=meeting, order=1, text="通过", **s.system)
+    meetings.close(number=meeting, **s.system)
+    s.party("owner", s.world.unit)
+    s.party("objector", s.world.wang)
+
+    do = partial(s.do, number=resolutions[0], by=s.secretary)
+    duty = {"owner": s.world.property, "what": "装道闸", "due": s.today + timedelta(days=90)}
+    do(actions.set_duty, **duty)
+    do(actions.strike_duty, duty=Duty.objects.get().uuid)
+    actions.set_duty(number=resolutions[0], **duty, **s.system)
+    do(actions.post, where="公开栏")
+    do(actions.object_to, text="太贵", channel="counter", person=s.world.wang, by=s.worker)  # the web is open to all
+    do(actions.answer_objections, orders=[1], upheld=False, reason="比过价了")
+    s.wait(days=20)
+    do(actions.put_in_force)
+    do(actions.finish_duty, duty=Duty.objects.get().uuid, text="装好了", by=s.world.unit)
+    do(actions.revoke, number=resolutions[1], reason="重复了")
+
+    appraisal, seats = open_session(s, "appraisal")
+    verdict = {"heard": True, "solved": True, "satisfied": 5}
+    do(actions.appraise, number=appraisal, item=1, seat=seats[0], duty=Duty.objects.get().uuid, **verdict)

@@ -1,0 +1,105 @@
+"""Who may call each action of election. The seats at a counting table act by their codes and are no viewers."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from functools import partial
+
+from mulin.apps.election.actions import boxes, candidates, counting, opening, results, voters
+from mulin.apps.election.models import Seat
+from tests.actions.scene import Scene, who_may
+from tests.apps.election.polls import CREW, Poll
+
+RUNNER = "election.run but not candidate or candidate's family"
+
+
+def nominate_a_resident(s: Scene, poll: Poll) -> None:
+    """Neither she nor who lives with her runs this election any more."""
+    s.party("candidate", s.world.wang)
+    s.party("candidate's family", s.person("王小芳", s.world.door))
+    poll.nominate(s.world.wang, "head", woman=True)
+
+
+@who_may(
+    {
+        opening.open_election: "election.run",
+        opening.move: RUNNER,
+        opening.hang: RUNNER,
+        opening.cancel: RUNNER,
+        voters.enrol: RUNNER,
+        voters.strike: RUNNER,
+        voters.give_proxy: RUNNER,
+        voters.take_back_proxy: RUNNER,
+        voters.bring_box: RUNNER,
+        voters.object_to_list: "election.run or voter but not candidate or candidate's family",
+        voters.rule_on: RUNNER,
+        boxes.add_box: RUNNER,
+        boxes.remove_box: RUNNER,
+        candidates.nominate: RUNNER,
+        candidates.describe: RUNNER,
+        candidates.check: RUNNER,
+        candidates.withdraw: RUNNER,
+    }
+)
+def test_preparing_an_election(s: Scene) -> None:
+    poll = Poll(s.world.committee, "residents", days=25).register(3, hung=None)
+    nominate_a_resident(s, poll)
+    s.party("voter", poll.people[0])
+    do, (first, second, third) = partial(s.do, number=poll.number, by=s.secretary), poll.lines
+    do(opening.move, starts_at=s.now + timedelta(days=30), room="礼堂")
+    do(voters.enrol, people=[s.world.li], ground="hukou")
+    do(voters.strike, voter=third)
+    do(opening.hang, kind="list", on=s.today, where="公告栏")
+    do(voters.object_to_list, person=poll.people[0], text="漏了我老伴")
+    do(voters.rule_on, order=1, upheld=True, text="补上")
+    do(voters.give_proxy, voter=first, holder=second, on=s.today)
+    do(voters.take_back_proxy, voter=first)
+    do(boxes.add_box, name="流动票箱", mobile=True)
+    do(voters.bring_box, voter=first, box=1)
+    do(boxes.remove_box, box=1)
+    do(candidates.nominate, who="丁一", posts=["member"], woman=False, proposer="party")
+    do(candidates.describe, order=2, woman=False, speech="多走动")
+    do(candidates.check, order=2, checker="选举委员会")
+    do(candidates.withdraw, order=2, reason="本人不愿意")
+    do(opening.cancel, reason="改期")
+    again = {"code": "residents", "starts_at": s.now, "room": "礼堂", "deputies": 0, "members": 4}
+    s.do(opening.open_election, group=s.world.committee, **again, by=s.secretary)
+
+
+@who_may(
+    {
+        boxes.print_ballots: RUNNER,
+        boxes.void: RUNNER,
+        boxes.hand_box: RUNNER,
+        boxes.open_box: RUNNER,
+        boxes.begin_count: RUNNER,
+        counting.seat_table: RUNNER,
+        counting.relieve: RUNNER,
+        results.announce: RUNNER,
+        results.begin_offices: RUNNER,
+        results.hand_over: "election.run",
+    }
+)
+def test_voting_and_counting(s: Scene) -> None:
+    poll = Poll(s.world.committee, "residents").register(3)
+    nominate_a_resident(s, poll)
+    poll.nominate("王二", "head")
+    for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
+        poll.nominate(name)
+    boxes.add_box(name="一号票箱", mobile=False, **poll.how)
+    do = partial(s.do, number=poll.number, by=s.secretary)
+    do(boxes.print_ballots, printed=3)
+    do(boxes.void, reason="印错了")
+    poll.print(3)
+    do(boxes.hand_box, box=1, seal="A1", keepers="老周、老严")
+    do(boxes.open_box, issued=3, spoiled=0, left=0, returned=3, seal="A1")
+    do(boxes.begin_count, mixed=True)
+    do(counting.seat_table, **dict(zip(Seat.Role.values, CREW, strict=True)), declared=True)
+    poll.seats = {seat.role: seat for seat in Seat.objects.all()}
+    do(counting.relieve, seat=poll.seats["caller"].uuid, who="唱票小钱", declared=True)
+    papers = ["-ooooo-"] * 3
+    poll.type("first", papers).type("second", papers)
+    counting.close_table(seat=poll.seats["scrutineer"], now=s.now)
+    do(results.announce)
+    do(results.begin_offices, where="公告栏")
+    do(results.hand_over, on=s.today)

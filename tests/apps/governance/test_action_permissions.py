@@ -1,0 +1,68 @@
+"""Who may call each action of governance."""
+
+from __future__ import annotations
+
+from datetime import date
+from functools import partial
+
+from mulin.apps.governance.actions import demands, mandates, reviews
+from mulin.apps.governance.models import Demand
+from mulin.core.groups.actions import appoint
+from mulin.core.meetings import actions as meetings
+from tests.actions.scene import Scene, who_may
+from tests.apps.care.town import person
+from tests.apps.governance.bodies import Sitting, supervisor
+
+SIGNER = "voice.record or signer"
+
+
+@who_may(
+    {
+        demands.start: SIGNER,
+        demands.sign: SIGNER,
+        demands.withdraw: SIGNER,
+        demands.stop: "office.see",
+        demands.convene: "meeting.call",
+    }
+)
+def test_demanding_a_meeting(s: Scene) -> None:
+    do, wang, li = partial(s.do, by=s.worker), s.world.wang, s.world.li
+    for number in range(30):  # so that two signatures are not enough
+        person(s.world, f"居民{number:02}")
+    s.party("signer", wang)
+    asked = {"place": s.world.gh, "body": Demand.Body.values[0], "person": wang}
+    number = do(demands.start, topic="停车", **asked).thread.number
+    s.party("first signer", wang)
+    s.party("signer", li)
+    do(demands.sign, number=number, people=[li])
+    do(demands.withdraw, number=number, person=li)
+    do(demands.stop, number=number, reason="已经开过会", by=s.clerk)
+
+    number = demands.start(topic="路灯", **asked, **s.system).thread.number
+    Demand.objects.filter(thread__number=number).update(state=Demand.State.REACHED)
+    do(demands.convene, number=number, by=s.secretary)
+
+
+@who_may(
+    {
+        mandates.grant: "meeting.call",
+        mandates.classify: "meeting.call",
+        mandates.end: "meeting.call",
+        reviews.rate: "meeting.call but not rated",
+    }
+)
+def test_mandates_and_ratings(s: Scene) -> None:
+    do, place = partial(s.do, by=s.secretary), s.world.gh
+    subject, term = next(iter(mandates.delegable(place.kind))), {"starts_on": s.today, "ends_on": s.today}
+    mandate = do(mandates.grant, place=place, subjects=[subject], record="居民会议记录", **term)
+    do(mandates.end, number=mandate.thread.number, reason="收回")
+    planned = meetings.open_meeting(procedure="delegates", title="年会", place=place, **s.system).thread.number
+    meetings.add_item(number=planned, title="一年的事", **s.system)
+    do(mandates.classify, number=planned, order=1, subject=subject)
+
+    appoint(group=s.world.committee, title="主任", person=s.world.li, starts_on=date(2024, 1, 1), **s.system)
+    s.party("rated", s.world.li)
+    chair = supervisor(place)
+    sitting = Sitting(place, "yearly_appraisal", "representative", 5, s.wait(days=16)).open(chair)
+    votes = dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (3, 0, 0))
+    do(reviews.rate, number=sitting.number, votes=votes)

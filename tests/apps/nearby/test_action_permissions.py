@@ -1,0 +1,78 @@
+"""Who may call each action of nearby."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from mulin.apps.nearby.actions import coming, errands, facilities, marks, reports, siting, ways
+from mulin.apps.nearby.models import Errand, Picture
+from mulin.apps.nearby.rules.rooms import MAY, ROOMS, Centre
+from mulin.apps.nearby.rules.siting import FOUND, Question
+from mulin.core.places.models import EditKind, Facility
+from mulin.core.records.models import Thread
+from mulin.engines import reach
+from tests import town
+from tests.actions.lines import Open
+from tests.actions.scene import Scene, who_may
+from tests.world import photo
+
+EDITOR = "map.edit"
+UNCHECKED = {reports.report: Open("anybody may say that a facility is not as listed; a worker then looks")}
+
+
+@who_may(
+    {
+        facilities.add_facility: EDITOR,
+        facilities.change_facility: EDITOR,
+        facilities.read_in: EDITOR,
+        facilities.close_facility: EDITOR,
+        errands.add_errand: EDITOR,
+        errands.drop_errand: EDITOR,
+        errands.add_picture: EDITOR,
+        errands.drop_picture: EDITOR,
+        reports.looked: EDITOR,
+        coming.offer: EDITOR,
+        coming.end_offer: EDITOR,
+    }
+)
+def test_facilities(s: Scene) -> None:
+    do, path = partial(s.do, by=s.worker), s.world.gh.path
+    said = facilities.Facts("pharmacy", "桂花药店", path, source="看过", **town.at(600))
+    facility = do(facilities.add_facility, said=said)
+    do(facilities.change_facility, facility=facility, said=replace(said, phone="000-1234"))
+    do(errands.add_errand, facility=facility, name="配药", papers="医保卡")
+    do(errands.drop_errand, errand=Errand.objects.get())
+    do(errands.add_picture, facility=facility, data=photo(), caption="门口")
+    do(errands.drop_picture, picture=Picture.objects.get())
+    do(reports.looked, facility=facility, right=True)
+    do(facilities.close_facility, facility=facility)
+    moved = {"said": replace(said, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
+    do(facilities.change_facility, facility=facility, **moved, by=s.clerk)
+
+    market = Facility(need="market", name="菜场", place_path=path, starts_on=s.today, **town.at(400))
+    do(facilities.read_in, rows=[market], source="地图", place_path=path)
+    do(coming.end_offer, row=do(coming.offer, place=s.world.gh, name="王师傅", does="上门理发", source="本人说的"))
+
+
+@who_may(
+    {
+        ways.read_ways: EDITOR,
+        marks.mark: EDITOR,
+        marks.unmark: EDITOR,
+        siting.ask: EDITOR,
+        siting.ask_rooms: EDITOR,
+        siting.show: "meeting.call",
+    }
+)
+def test_ways_and_studies(s: Scene) -> None:
+    do, place, point = partial(s.do, by=s.worker), s.world.gh, tuple(town.at(600).values())
+    corners = [{"id": n, "lon7": town.LON + n * 600 * town.METRE, "lat7": town.LAT} for n in (1, 2)]
+    raw = reach.from_tables(corners, [{"points": [1, 2], "name": "桂花路"}])
+    do(ways.read_ways, raw=raw, source="走过一遍", credit="", place=place)
+    town.build(place)
+    do(marks.unmark, row=do(marks.mark, kind=EditKind.GATE, points=[point], place_path=place.path, source="看过"))
+    do(siting.ask, asked=Question("pharmacy"), place=place)
+    study = do(siting.ask_rooms, asked=Centre(500, point, tuple((code, MAY) for code in ROOMS)), place=place)
+    Thread.objects.filter(pk=study.thread_id).update(state=FOUND)  # spares the reckoning
+    do(siting.show, number=study.thread.number, by=s.secretary)

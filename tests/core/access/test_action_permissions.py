@@ -1,0 +1,106 @@
+"""Who may call each action of access."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+
+from mulin.core.access import actions
+from mulin.core.access.actions import logins, sentences, slips, tasks, wrong_person
+from mulin.core.access.models import ApiKey, Login
+from mulin.core.gate import Viewer
+from mulin.core.people.actions import ask, give_consent
+from mulin.core.records import owed
+from tests.actions.lines import Open, Step
+from tests.actions.scene import Scene, who_may
+
+STEWARD = "access.manage"
+BOTH_PLACES = "access.manage and access.manage elsewhere"
+UNCHECKED = {
+    wrong_person.note_moved: Step(wrong_person.move_consent),
+    sentences.keep_sentence: Open("it changes only the caller's own login"),
+    sentences.drop_sentence: Open("it changes only the caller's own login"),
+}
+
+
+def open_login(s: Scene, username: str) -> Login:
+    return actions.create_staff_login(username=username, display_name=username, place=s.world.gh, **s.system)
+
+
+@who_may(
+    {
+        actions.create_staff_login: STEWARD,
+        actions.create_unit_login: STEWARD,
+        actions.give_first_password: STEWARD,
+        slips.give_first_passwords: STEWARD,
+        actions.set_password: "owner",
+        actions.link_resident: STEWARD,
+        actions.reset_second_factor: STEWARD,
+        actions.grant_role: STEWARD,
+        actions.end_role: STEWARD,
+        actions.disable_login: STEWARD,
+        actions.enable_login: STEWARD,
+        logins.opened_by_mistake: STEWARD,
+        actions.make_key: "access.manage at street",
+        actions.revoke_key: "access.manage at street",
+    }
+)
+def test_logins_and_roles(s: Scene) -> None:
+    do, street = partial(s.do, by=s.steward), s.world.street
+    login = do(actions.create_staff_login, username="xiaoli", display_name="小李", place=s.world.gh)
+    owner = s.party("owner", Viewer(ref=f"login:{login.uuid}"))
+    unit = do(actions.create_unit_login, username="wuye", display_name="物业", group=s.world.property)
+    do(actions.give_first_password, login)
+    do(slips.give_first_passwords, [unit])
+    do(actions.set_password, login, password="桂花开了 long enough 9", by=owner)
+    do(actions.link_resident, login, person=s.world.li)
+    do(actions.link_resident, login, person=s.person("外村的人", s.world.yx), allowed=BOTH_PLACES)
+    do(actions.reset_second_factor, login)
+    do(actions.end_role, do(actions.grant_role, login, role="worker", place=s.world.gh))
+    do(actions.disable_login, login)
+    do(actions.enable_login, login)
+    do(logins.opened_by_mistake, unit)
+    key = do(actions.make_key, street, name="热线", scope=ApiKey.Scope.values[0])
+    do(actions.revoke_key, key.row, street)
+
+    # Whoever takes over a login takes its roles, so the steward has to answer for every place they hold at.
+    grant = actions.grant_role(login, role="worker", place=s.world.yx, **s.system)
+    do(actions.give_first_password, login, allowed=BOTH_PLACES)
+    do(actions.end_role, grant, allowed=BOTH_PLACES)
+
+
+@who_may(
+    {
+        actions.issue_card: "card.issue",
+        actions.unlock_card: "card.issue",
+        actions.revoke_card: "card.issue",
+        actions.make_unit_link: "card.issue",
+        actions.stand_in: "access.manage or absent worker",
+        actions.back_again: "access.manage or absent worker",
+        wrong_person.move_consent: "people.edit",
+        tasks.take_task: "people.edit",
+    }
+)
+def test_cards_and_standing_in(s: Scene) -> None:
+    do, wang = partial(s.do, by=s.worker), s.world.wang
+    s.party("holder", wang)
+    s.party("unit", s.world.unit)
+    card = do(actions.issue_card, wang).card
+    do(actions.unlock_card, card)
+    do(actions.revoke_card, card)
+    do(actions.make_unit_link, s.world.property)
+    consent = give_consent(person=wang, purpose="contact", wording="可以打电话", **s.system)
+    do(wrong_person.move_consent, consent=consent, person=s.world.li)
+
+    ask(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
+    s.wait(days=15)
+    task = next(task for task in owed.waiting(s.worker, now=s.now) if task.kind.whose == "anyone")
+    do(tasks.take_task, kind=task.kind.name, key=task.key, taking=True)
+
+    absent, other = open_login(s, "absent"), open_login(s, "other")
+    grant = actions.grant_role(absent, role="worker", place=s.world.gh, **s.system)
+    herself = s.party("absent worker", Viewer(ref=f"login:{absent.uuid}"))
+    s.party("stand-in", replace(s.worker, ref=f"login:{other.uuid}"))
+    days = {"starts_on": s.today, "ends_on": s.today + timedelta(days=7)}
+    do(actions.back_again, grant=do(actions.stand_in, grant=grant, login=other, **days, by=herself), by=herself)

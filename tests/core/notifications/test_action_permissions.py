@@ -1,0 +1,42 @@
+"""Who may call each action of notifications."""
+
+from __future__ import annotations
+
+from functools import partial
+from unittest.mock import patch
+
+from mulin.apps.care.actions import emergency, follow_ups, notices, visits
+from mulin.core.meetings.actions import open_meeting
+from mulin.core.notifications import actions, following, personal, ports
+from mulin.core.notifications.models import Notification, Way
+from tests.actions.lines import Step
+from tests.actions.scene import Scene, who_may
+
+EDITOR_OR_HERSELF = "people.edit or herself"
+UNCHECKED = {
+    actions.settle: Step(emergency.look_at),
+    personal.said: Step(follow_ups.finish, through=notices),
+    personal.tell: Step(visits.plan, through=notices),
+}
+
+
+@who_may(
+    {
+        actions.told: "people.edit",
+        actions.wish: EDITOR_OR_HERSELF,
+        actions.link_wechat: EDITOR_OR_HERSELF,
+        following.follow: EDITOR_OR_HERSELF,
+        following.unfollow: EDITOR_OR_HERSELF,
+    }
+)
+def test_being_told(s: Scene) -> None:
+    do, wang = partial(s.do, by=s.worker), s.world.wang
+    s.party("herself", wang)
+    personal.tell([personal.Note(wang, "JY-1", "书到了")], now=s.now)
+    do(actions.told, numbers=[Notification.objects.get().number], reached=True)
+    do(actions.wish, person=wang, way=Way.VISIT, address="", pace="once")
+    with patch.object(ports, "open_ways", return_value=Way.choices):
+        do(actions.link_wechat, person=wang, openid="o" * 28)
+    thread = open_meeting(title="停车", place=s.world.gh, kind="talk", **s.system).thread
+    do(following.follow, thread=thread, person=wang)
+    do(following.unfollow, thread=thread, person=wang)

@@ -1,0 +1,97 @@
+"""Who may call each action of people."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from mulin.core.people import actions, erasing, own_personal_data
+from mulin.core.people.actions import mistaken
+from mulin.core.people.models import DataRequest, Merge
+from tests.actions.lines import Step
+from tests.actions.scene import Scene, who_may
+
+EDITOR = "people.edit"
+EDITOR_OR_HERSELF = "people.edit or herself"
+BOTH_PLACES = "people.edit and people.edit elsewhere"
+UNCHECKED = {
+    erasing.forget: Step(actions.erase),
+    own_personal_data.forget_words: Step(actions.erase, through=own_personal_data),
+}
+
+
+@who_may(
+    {
+        actions.add_person: EDITOR,
+        actions.find_or_add: EDITOR,
+        actions.register_many: EDITOR,
+        actions.edit_person: EDITOR,
+        actions.move: EDITOR,
+        actions.mark_left: EDITOR,
+        actions.stay: EDITOR,
+        actions.say_different: EDITOR,
+        actions.merge_people: EDITOR,
+        actions.leave_second_home: EDITOR,
+        actions.take_apart: EDITOR,
+        mistaken.restore_person: EDITOR,
+        mistaken.remove_people: EDITOR,
+    }
+)
+def test_the_register_of_residents(s: Scene) -> None:
+    do, wang, door = partial(s.do, by=s.worker), s.world.wang, s.world.door
+    s.party("herself", wang)
+    twin = do(actions.add_person, name="王桂方", place=door)
+    do(actions.find_or_add, name="王桂芳", place=door)
+    (listed,) = do(actions.register_many, listed=[actions.Listed("赵春兰", door)])
+    do(actions.edit_person, person=wang, name="王桂芳", phone="00000001002")
+    do(actions.move, person=wang, to=s.world.gh)
+    do(actions.mark_left, person=wang)
+    do(actions.stay, person=wang)
+    do(actions.say_different, one=wang, other=listed)
+    do(actions.merge_people, keep=wang, other=twin, two_homes=True)
+    do(actions.leave_second_home, merge=Merge.objects.get())
+    do(actions.take_apart, merge=Merge.objects.get())
+    do(mistaken.restore_person, person=wang, values={"phone": ""})
+    do(mistaken.remove_people, people=[s.person("登记错的")])
+
+
+@who_may({})
+def test_changes_between_two_communities(s: Scene) -> None:
+    do, door = partial(s.do, allowed=BOTH_PLACES, by=s.clerk), s.world.door
+    first, second, third, fourth, fifth = (s.person(f"银杏里的{n}", s.world.yx) for n in "甲乙丙丁戊")
+    do(actions.move, person=first, to=door)
+    do(actions.edit_person, person=second, name=second.name, place=door)
+    do(actions.register_many, listed=[actions.Listed(third.name, door, known=third.pk)])
+    do(mistaken.restore_person, person=fourth, values={"place_id": door.pk, "place_path": door.path})
+    do(actions.say_different, one=s.world.li, other=fifth)
+    do(actions.merge_people, keep=s.world.wang, other=fifth)
+
+
+@who_may(
+    {
+        actions.give_consent: EDITOR_OR_HERSELF,
+        actions.give_consents: EDITOR_OR_HERSELF,
+        actions.withdraw_consent: EDITOR_OR_HERSELF,
+        actions.delegate: EDITOR,
+        actions.end_delegation: EDITOR,
+        actions.ask: EDITOR_OR_HERSELF,
+        actions.give_copy: EDITOR,
+        actions.correct: EDITOR,
+        actions.refuse: EDITOR,
+        actions.erase: "people.erase",
+    }
+)
+def test_consents_and_rights(s: Scene) -> None:
+    do, wang = partial(s.do, by=s.worker), s.world.wang
+    s.party("herself", wang)
+    s.party("delegate", s.world.li)
+    do(actions.give_consent, person=wang, purpose="contact", wording="可以打电话")
+    do(actions.give_consents, people=[wang], purpose="photo", wording="可以登照片")
+    do(actions.withdraw_consent, person=wang, purpose="contact")
+    delegation = do(actions.delegate, principal=wang, delegate=s.world.li, purposes=["voice"], starts_on=s.today)
+    do(actions.end_delegation, delegation=delegation)
+
+    ask, kind = partial(do, actions.ask, person=wang, proof="card"), DataRequest.Kind
+    do(actions.give_copy, request=ask(kind=kind.COPY))
+    do(actions.correct, request=ask(kind=kind.CORRECTION, wrong=actions.Wrong("other", "旧的", "新的")))
+    do(actions.refuse, request=ask(kind=kind.ERASURE), reason="还有事没办完")
+    do(actions.erase, request=ask(kind=kind.ERASURE), by=s.secretary)

@@ -1,0 +1,44 @@
+"""Who may call each action of places."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from mulin.core.places import actions, many, mistaken
+from mulin.core.places.address import Address
+from mulin.core.places.models import Place
+from tests.actions.scene import Scene, who_may
+
+EDITOR = "places.edit"
+
+
+@who_may(
+    {
+        actions.add_place: EDITOR,
+        actions.rename: EDITOR,
+        actions.place_on_map: EDITOR,
+        actions.door: "people.edit",
+        many.add_doors: "people.edit",
+        many.add_places: EDITOR,
+        mistaken.remove_places: EDITOR,
+    }
+)
+def test_buildings_and_doors(s: Scene) -> None:
+    do, community = partial(s.do, by=s.secretary), s.world.gh
+    building = do(actions.add_place, parent=community, kind="building", code="7", name="7幢")
+    do(
+        actions.add_place,
+        parent=s.world.street,
+        kind="village",
+        code="HT",
+        name="荷塘村",
+        allowed="places.edit at street",
+        by=s.clerk,
+    )
+    do(actions.rename, place=building, name="七号楼")
+    do(actions.place_on_map, place=building, lat_e7=302500000, lon_e7=1201500000)
+    door = do(actions.door, community=community, text="7-101", by=s.worker)
+    do(many.add_doors, wanted=[(building, Address("7", "102"))], by=s.worker)
+    do(many.add_places, rows=[Place(kind="building", code="8", path=f"{community.path}8/", name="8幢")])
+    do(mistaken.remove_places, places=[door], allowed="places.edit or people.edit")
+    do(mistaken.remove_places, places=[Place.objects.get(code="8")])
