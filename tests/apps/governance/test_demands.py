@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import date
+
 import pytest
 from django.http import Http404
 from django.test import Client
@@ -9,9 +11,12 @@ from django.test import Client
 from mulin.apps.governance import queries
 from mulin.apps.governance.actions import demands
 from mulin.apps.governance.models import Demand
+from mulin.apps.governance.rules import Support
+from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
+from mulin.core.people.models import Person
 from mulin.core.records import checks, owed
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import ACTING, herself, person, serve
@@ -112,3 +117,46 @@ def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people)
     Demand.objects.update(counts=[])
     assert [one.where for one in checks.findings()] == [number]
     before.save()
+
+
+def test_a_tenth_of_the_adults_or_of_the_households_is_enough_and_starts_thirty_days(town, people):
+    number = start(town, people[0])
+    assert Demand.objects.get().support == [Support("adults", 1, 21, 3), Support("households", 1, 11, 2)]
+    demands.sign(number=number, people=[people[2]], by=SYSTEM, now=later(days=2))
+    demand = Demand.objects.get()
+    assert (missing(), demand.state, demand.due_on) == ({"adults": 1, "households": 0}, "reached", date(2026, 12, 26))
+
+
+def test_a_village_counts_adults_only(town):
+    villagers = [person(f"村民{n:02}", town.at(f"6-{101 + n // 6}", town.yx)) for n in range(11)]
+    demand = demands.start(place=town.yx, body="assembly", topic="修路", person=villagers[0], **ACTING)
+    assert (demand.support, demand.state) == ([Support("adults", 1, 11, 2)], "open")
+
+
+def test_a_signer_counts_until_the_day_she_leaves_and_without_a_door_for_no_household(town, people):
+    demands.sign(number=start(town, people[20]), people=[person("没有门牌", town.gh)], **ACTING)
+    Person.objects.filter(pk=people[20].pk).update(left_on=date(2026, 12, 1))
+    before, after = (
+        list(queries.support(Demand.objects.get(), day)) for day in (date(2026, 11, 30), date(2026, 12, 1))
+    )
+    assert before == [Support("adults", 2, 22, 3), Support("households", 1, 11, 2)]
+    assert after == [Support("adults", 1, 21, 3), Support("households", 0, 10, 1)]
+
+
+def test_a_third_of_the_representatives_demand_an_assembly(town, people):
+    body = group(town.gh, "GH:delegates", "delegates", "居民代表")
+    for one in people[1:5]:
+        serve(body, person=one)
+    demands.sign(number=start(town, people[0]), people=[people[1]], **ACTING)
+    assert Demand.objects.get().support[-1] == Support("representatives", 1, 4, 2)
+
+
+def test_one_person_has_started_three_open_demands_at_most(town, people):
+    def begin(topic, first):
+        return demands.start(place=town.gh, body="assembly", topic=topic, person=first, **ACTING).thread.number
+
+    demands.sign(number=begin("别人发起的", people[1]), people=[people[0]], **ACTING)
+    for topic in ("电梯", "停车", "路灯"):
+        begin(topic, people[0])
+    with pytest.raises(Refusal, match="最多同时发起 3 份"):
+        begin("绿化", people[0])

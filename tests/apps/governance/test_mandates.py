@@ -10,7 +10,7 @@ from mulin.apps.deliberation import actions as floor
 from mulin.apps.governance.actions import mandates
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import ACTING, Sitting
-from tests.core.nouns import TODAY, client
+from tests.core.nouns import NOW, TODAY, client, later
 
 DAY = timedelta(days=1)
 
@@ -65,3 +65,16 @@ def test_the_meetings_page_leads_to_what_is_missing(town):
     assert secretary.post(address, {"subject": "charter", "party_record": "支委会"}).status_code == 422
     assert secretary.post(address, {"subject": "everyday"}).status_code == 302
     assert "还没有记下是哪天" not in secretary.get(keep).text
+
+
+def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(town):
+    with pytest.raises(Refusal, match="不能在将来"):
+        grant(town.gh, starts_on=TODAY + DAY, ends_on=TODAY + DAY)
+    sitting = Sitting(town.gh, "delegates", "representative", 4, later(days=-1)).open()
+    mandates.classify(order=1, subject="everybody", party_on=TODAY - DAY, party_record="支委会记录", **sitting.how)
+    grant(town.gh)
+    sitting.how["now"] = NOW
+    with pytest.raises(Refusal, match="授权"):
+        sitting.move()
+    grant(town.gh, starts_on=TODAY - DAY)
+    assert sitting.move().state == "closed"

@@ -93,3 +93,25 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
     how = {"figures": {"every_months": 1}, "starts_on": TODAY, "source": "居民公约", "by": town.secretary, "now": NOW}
     set_local_figures(code="delegates", place=town.gh, **how)
     assert due(town.secretary, later(days=38))["delegates"] == date(2026, 12, 31)
+
+
+def test_the_three_grades_together_have_at_least_one_vote_and_no_more_than_are_present(town):
+    sitting = appraisal(town, supervisor(town.gh))
+    for votes in ((0, 0, 0), (3, 2, 2), (1, 5, 1)):
+        with pytest.raises(Refusal, match="1 到 6"):
+            rate(sitting, votes)
+    for votes, grade in (((0, 1, 0), "fair"), ((3, 0, 0), "fair"), ((0, 0, 3), "fair"), ((1, 1, 4), "unfit")):
+        rate(sitting, votes)
+        assert Rating.objects.get().grade == grade
+
+
+def test_an_appraisal_needs_two_thirds_present_and_is_graded_by_those(town):
+    sitting = appraisal(town, supervisor(town.gh))
+    sitting.how["now"] = later(minutes=10)
+    for seat in sitting.seats[-3:]:
+        meetings.sign_out(seat=seat, **sitting.how)
+    with pytest.raises(Refusal, match="应到 6，在场 3，至少要 4"):
+        rate(sitting, (3, 0, 0))
+    meetings.come_back(seat=sitting.seats[-1], **sitting.how)
+    rate(sitting, (3, 0, 0))
+    assert (Rating.objects.get().review.present, Rating.objects.get().grade) == (4, "fit")

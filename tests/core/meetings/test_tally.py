@@ -3,6 +3,7 @@ from dataclasses import replace
 import pytest
 
 from mulin.core.meetings.rules import Count, Share, Tally, passed
+from mulin.core.meetings.rules.usual import SHIPPED
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import COUNCIL
 
@@ -58,3 +59,75 @@ def test_counts_that_cannot_be_are_refused_with_the_figures(tally, words):
 def test_a_talk_does_not_vote():
     with pytest.raises(Refusal, match="不表决"):
         passed(replace(COUNCIL, majority=None), of(14, hands(14)))
+
+
+@pytest.mark.parametrize(
+    ("base", "counted_of", "needed"), [("present", 14, 8), ("entitled", 21, 11), ("cast", 9, 5), ("returned", 11, 6)]
+)
+def test_invalid_votes_are_returned_but_not_cast(base, counted_of, needed):
+    verdict = passed(replace(COUNCIL, base=base), of(14, hands(3, 1, 1), Count("paper", 2, 1, 1, invalid=2)))
+    assert (verdict.of, verdict.needed, verdict.ok) == (counted_of, needed, base == "cast")
+    assert f"赞成 5，反对 2，弃权 2；至少要 {needed} 票赞成" in verdict.words
+
+
+def test_as_many_sheets_as_people_may_go_out_and_come_back():
+    assert passed(COUNCIL, of(14, hands(0), Count("paper", 8, 3, 2, 1, issued=14))).ok
+    with pytest.raises(Refusal, match="发出 15 张，多于在场有表决权的 14 人"):
+        passed(COUNCIL, of(14, hands(0), Count("paper", 8, 0, 0, issued=15)))
+
+
+@pytest.mark.parametrize("name", ["yes", "no", "abstain", "invalid", "issued"])
+def test_no_figure_of_a_count_is_negative(name):
+    with pytest.raises(Refusal, match="小于 0"):
+        passed(COUNCIL, of(14, replace(hands(0), **{name: -1})))
+
+
+def owners(*counts, code="owners"):
+    """Twelve owners hold 900 square metres, and all are there."""
+    return passed(SHIPPED[code], Tally(12, 12, counts, 900_00))
+
+
+@pytest.mark.parametrize(
+    ("code", "votes", "area", "area_yes", "ok"),
+    [
+        ("owners", (5, 3), 600_00, 300_01, True),
+        ("owners", (5, 3), 600_00, 300_00, False),
+        ("owners", (4, 4), 600_00, 500_00, False),
+        ("owners", (5, 2), 600_00, 500_00, False),
+        ("owners", (5, 3), 599_99, 500_00, False),
+        ("owners", (5, 2, 1), 600_00, 300_01, True),
+        ("owners", (12,), 900_00, 900_00, True),
+        ("owners", (0, 12), 900_00, 0, False),
+        ("owners", (1,), 1, 1, False),
+        ("owners_major", (6, 2), 600_00, 450_00, True),
+        ("owners_major", (6, 2), 600_00, 449_99, False),
+        ("owners_major", (5, 3), 600_00, 500_00, False),
+    ],
+)
+def test_owners_need_two_thirds_taking_part_and_the_majority_by_head_and_by_area(code, votes, area, area_yes, ok):
+    assert owners(hands(*votes, area=area, area_yes=area_yes), code=code).ok is ok
+
+
+def test_the_areas_of_all_channels_are_added_and_said():
+    by_hand = hands(3, 1, area=250_50, area_yes=200_25)
+    enough, short = (owners(by_hand, Count("paper", 2, 2, 0, area=area, area_yes=100_00)) for area in (349_50, 349_48))
+    assert enough.words.endswith("；参与的面积 600 平方米，赞成 300.25，至少要 300.01，通过。")
+    assert short.words.endswith("至少要 300；参与的不够，至少要 8 人、600 平方米，没有通过。")
+
+
+@pytest.mark.parametrize(
+    ("votes", "area", "area_yes", "words"),
+    [
+        ((5, 3), 0, 0, "请写参与表决的面积"),
+        ((5, 3), 900_01, 500_00, "不能多于全体业主的 900 平方米"),
+        ((5, 3), 600_00, 600_01, "对不上"),
+        ((5, 3), 600_00, 600_00, "对不上"),
+        ((5, 3), 600_00, 0, "对不上"),
+        ((5, 3), 600_00, -1, "对不上"),
+        ((8, 0), 600_00, 599_99, "对不上"),
+        ((0, 8), 600_00, 1, "对不上"),
+    ],
+)
+def test_areas_that_do_not_fit_the_votes_are_refused(votes, area, area_yes, words):
+    with pytest.raises(Refusal, match=words):
+        owners(hands(*votes, area=area, area_yes=area_yes))

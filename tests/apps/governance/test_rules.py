@@ -1,0 +1,56 @@
+"""Periods of regular meetings, grades of the appraisal, and missing signatures."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.apps.governance import rules
+
+iso = date.fromisoformat
+
+
+@pytest.mark.parametrize(
+    ("day", "months", "last"),
+    [
+        ("2026-01-01", 3, "2026-03-31"),
+        ("2026-03-31", 3, "2026-03-31"),
+        ("2026-04-01", 3, "2026-06-30"),
+        ("2026-06-30", 6, "2026-06-30"),
+        ("2026-07-01", 6, "2026-12-31"),
+        ("2026-01-01", 12, "2026-12-31"),
+        ("2026-12-31", 12, "2026-12-31"),
+        ("2028-02-01", 1, "2028-02-29"),
+    ],
+)
+def test_the_last_day_of_a_period(day, months, last):
+    assert rules.period_end(iso(day), months) == iso(last)
+
+
+@pytest.mark.parametrize(
+    ("held", "due"),
+    [(None, "2026-12-31"), ("2026-01-01", "2026-06-30"), ("2026-03-31", "2026-06-30"), ("2026-10-01", "2027-03-31")],
+)
+def test_a_quarterly_meeting_is_due_in_the_quarter_after_the_last(held, due):
+    assert rules.next_due(held and iso(held), 3, iso("2026-11-24")) == iso(due)
+
+
+@pytest.mark.parametrize(
+    ("fit", "unfit", "present", "grade"),
+    [
+        (6, 4, 10, "fit"),
+        (5, 0, 10, "fair"),
+        (0, 5, 10, "fair"),
+        (4, 6, 10, "unfit"),
+        (6, 5, 11, "fit"),
+        (5, 6, 11, "unfit"),
+    ],
+)
+def test_a_grade_needs_over_half_of_those_present(fit, unfit, present, grade):
+    assert rules.grade(fit, unfit, present) == grade
+
+
+@pytest.mark.parametrize(("signed", "missing"), [(0, 10), (9, 1), (10, 0), (11, 0)])
+def test_how_many_signatures_are_missing(signed, missing):
+    assert rules.Support("adults", signed, total=100, needed=10).missing == missing

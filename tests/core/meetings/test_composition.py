@@ -1,0 +1,52 @@
+"""How many representatives, committee members and women a meeting's list needs, with the figures it is refused in."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from mulin.core.meetings.rules import Listed, why
+from mulin.core.meetings.rules.composition import against_call, against_list
+from mulin.core.meetings.rules.usual import SHIPPED
+from tests.core.meetings.procedures import START, meeting
+
+
+def roll(**capacities):
+    return {f"{capacity}{n}": Listed(capacity) for capacity, many in capacities.items() for n in range(many)}
+
+
+@pytest.mark.parametrize(
+    ("lines", "women", "words"),
+    [
+        ({"representative": 12, "committee": 3, "guest": 9}, 5, None),
+        ({"representative": 11, "committee": 4}, 5, "15 名组成人员里至少要 12 名，现有 11 名"),
+        ({"representative": 12, "committee": 3}, 4, "至少要 5 名（组成人员 15 名），“定时间地点”里写的是 4 名"),
+        ({"representative": 12, "committee": 3}, 12, None),
+        ({"representative": 12, "committee": 3}, 13, "比名单上的代表还多"),
+        ({"representative": 12}, 5, "委会成员也是"),
+        ({"committee": 3}, 0, "把全体代表加到名单上"),
+    ],
+)
+def test_four_fifths_are_representatives_and_a_third_women(lines, women, words):
+    found = against_list(SHIPPED["village_delegates"], meeting(roll=roll(**lines), women=women))
+    assert [words in one for one in found] == ([True] if words else [])
+
+
+def test_a_hearing_says_how_many_affected_are_missing():
+    lines = {str(n): Listed("representative", affected=n < 5) for n in range(16)}
+    (finding,) = why(SHIPPED["major_hearing"], meeting(roll=lines), "notice", START - timedelta(days=15))
+    assert finding.words == "利害关系人太少：16 名代表里至少要 6 名，现有 5 名。"
+
+
+@pytest.mark.parametrize(
+    ("code", "accepted", "refused"),
+    [
+        ("owners", {"area": 1, "part": "BG/GH/3/"}, {"area": 0}),
+        ("village_group", {"part": "BG/GH/3/"}, {"part": ""}),
+        ("mediation", {"consented": True}, {"consented": False}),
+        ("council", {}, {"urgent": "围墙要倒"}),
+    ],
+)
+def test_what_a_call_has_to_say(code, accepted, refused):
+    called = meeting(**accepted)
+    assert [len(list(against_call(SHIPPED[code], one))) for one in (called, replace(called, **refused))] == [0, 1]

@@ -1,0 +1,45 @@
+"""Who counts as an adult who lives here on a day."""
+
+from datetime import date
+
+import pytest
+
+from mulin.core.gate import SYSTEM
+from mulin.core.meetings.actions.eligibility import AgeUnclear, NoVote, need_voter
+from mulin.core.meetings.queries.electorate import electorate
+from mulin.core.people.actions import add_person
+from mulin.core.people.models import Person
+from tests.core.nouns import NOW, TODAY, build
+
+pytestmark = pytest.mark.django_db
+
+
+def test_adults_and_their_doors_are_counted_until_the_day_they_leave():
+    town = build()
+    for name, place, born in (
+        ("今年十八", town.door, 2008),
+        ("同住的", town.door, None),
+        ("十七岁", town.at("3-202"), 2009),
+        ("要搬走的", town.at("4-101"), 1960),
+        ("没有门牌", town.gh, 1960),
+        ("外村人", town.yx, 1960),
+    ):
+        add_person(name=name, place=place, birth_year=born, by=SYSTEM, now=NOW)
+    Person.objects.filter(name="要搬走的").update(left_on=date(2026, 11, 25))
+    assert electorate(town.gh.path, date(2026, 11, 24)) == {"adults": 4, "households": 2}
+    assert electorate(town.gh.path, date(2026, 11, 25)) == {"adults": 3, "households": 1}
+    assert electorate(town.three.path, date(2027, 1, 1)) == {"adults": 3, "households": 2}
+
+
+def test_a_voter_is_eighteen_and_has_not_left_by_that_day():
+    def ask(born, left_on=None, *, of_age=False):
+        person = Person(pk=1, birth_year=born, left_on=left_on, place_path="BG/GH/")
+        try:
+            need_voter(person, path="BG/GH/", age=18, day=TODAY, of_age=of_age)
+        except (AgeUnclear, NoVote) as refusal:
+            return type(refusal)
+        return None
+
+    assert [ask(born) for born in (2007, 2008, 2009, None)] == [None, AgeUnclear, NoVote, None]
+    assert [ask(born, of_age=True) for born in (2008, 2009)] == [None, NoVote]
+    assert [ask(1960, date(2026, 11, day)) for day in (24, 25)] == [NoVote, None]

@@ -1,0 +1,37 @@
+"""A place's own figure may be stricter than the law's, never laxer."""
+
+from dataclasses import replace
+
+import pytest
+
+from mulin.core.meetings.rules import Share
+from mulin.core.meetings.rules.limits import laxer_than_street, notice_binds, too_lax
+from mulin.core.meetings.rules.usual import SHIPPED
+
+
+@pytest.mark.parametrize(
+    ("code", "name", "allowed", "lax"),
+    [
+        ("assembly", "notice_days", (10, 11), (9, 0)),
+        ("assembly", "posting_days", (15, 16), (14,)),
+        ("assembly", "quorum", (Share(2, 4, strictly=True), Share(51, 100)), (Share(1, 2), None)),
+        ("delegates", "quorum", (Share(4, 6), Share(2, 3, strictly=True)), (Share(66, 100, strictly=True),)),
+        ("assembly", "base", ("present",), ("cast",)),
+        ("assembly", "demand_share", (Share(2, 20), Share(1, 11)), (Share(1, 9), Share(1, 10, strictly=True), None)),
+        ("delegates", "demand_representatives", (Share(1, 5), Share(1, 6)), (Share(1, 4),)),
+        ("delegates", "every_months", (6, 3), (7, 0)),
+        ("land_hearing", "summary_days", (7, 6), (8,)),
+        ("delegates", "notice_days", (0, 2), ()),  # no law sets it
+        ("hearing", "material_days", (1,), ()),  # the law that is cited does not bind here
+    ],
+)
+def test_which_figures_fall_short_of_the_law(code, name, allowed, lax):
+    found = [too_lax(SHIPPED[code], name, value) for value in (*allowed, *lax)]
+    assert found == [False] * len(allowed) + [True] * len(lax)
+
+
+def test_what_the_sub_district_made_stricter_binds_where_a_law_sets_the_figure():
+    bound, free = (replace(SHIPPED[code], notice_days=12, sources={}) for code in ("assembly", "delegates"))
+    assert [laxer_than_street(bound, "notice_days", days) for days in (12, 11)] == [False, True]
+    assert not laxer_than_street(free, "notice_days", 1)
+    assert (notice_binds(bound), notice_binds(free)) == (True, False)

@@ -1,0 +1,286 @@
+"""The moments and days that a meeting's steps accept, and the nearest that they refuse. It begins at 19:00."""
+
+from dataclasses import replace
+from datetime import UTC, date, datetime, timedelta
+
+import pytest
+
+from mulin.core.meetings import projection
+from mulin.core.meetings.actions import reckoning
+from mulin.core.meetings.queries.preparing import earliest
+from mulin.core.meetings.rules import Broken, Item, Notice, Phase, Seat, days_short, notice_words, step, why
+from mulin.core.meetings.rules.asking import in_session
+from mulin.core.records.writing import Line
+from mulin.core.refusals import Refusal
+from tests.core.meetings.procedures import COUNCIL, START, left, meeting, minutes
+
+SECOND, YEAR = timedelta(seconds=1), timedelta(days=366)
+NOTICED = meeting(phase=Phase.NOTICED, opened_at=None)
+CALLED = replace(NOTICED, seats={}, notices=())
+HELD = meeting(phase=Phase.HELD, closed_at=minutes(60))
+AFTER_MIDNIGHT = datetime(2026, 11, 23, 16, 0, tzinfo=UTC)  # the first moment of 24 November on the wall
+
+
+def wall(text):
+    return datetime.fromisoformat(f"2026-{text}+08:00").astimezone(UTC)
+
+
+def do(state, verb, written=START, **fact):
+    payload = {name: one.isoformat() if isinstance(one, date) else one for name, one in fact.items()}
+    return step(state, Line(verb, "login:x", "", written, payload))
+
+
+def call(state=CALLED, starts_at=START, **more):
+    fact = {
+        "room": "二楼",
+        "kind": "council",
+        "title": "会",
+        "convenor": "",
+        "notice": "",
+        "procedure": COUNCIL.facts(),
+    }
+    return do(state, "called", starts_at=starts_at, **fact | more)
+
+
+def post(state, posted_at):
+    return do(state, "notice_posted", posted_at=posted_at, where="东门", photo="")
+
+
+def sign_in(state, came_at, written=None, seat="new", **more):
+    return do(state, "signed_in", written or came_at, seat=seat, capacity="member", office="", came_at=came_at, **more)
+
+
+def codes(procedure, state, act, at=START, item=None):
+    return [(one.code, one.blocks) for one in why(procedure, state, act, at, item)]
+
+
+@pytest.mark.parametrize(
+    ("accepted", "beyond", "words"), [(START + YEAR, SECOND, "太远"), (START - YEAR, -SECOND, "太早")]
+)
+def test_a_meeting_is_called_for_a_day_within_a_year(accepted, beyond, words):
+    assert call(starts_at=accepted).starts_at == accepted
+    with pytest.raises(Refusal, match=words):
+        call(starts_at=accepted + beyond)
+
+
+def test_a_call_keeps_the_figures_that_quorum_and_majority_are_counted_of():
+    bare, full = call(), call(entitled=21, women=7, area=3000, material_by=date(2026, 11, 22))
+    assert (bare.entitled, bare.women, bare.area, bare.material_by) == (0, 0, 0, None)
+    assert (full.entitled, full.women, full.area, full.material_by) == (21, 7, 3000, date(2026, 11, 22))
+    assert call(entitled=0).entitled == 0
+    with pytest.raises(Refusal, match="不能小于 0"):
+        call(entitled=-1)
+
+
+def test_another_hour_needs_a_new_notice_and_another_room_does_not():
+    posted = replace(CALLED, notices=NOTICED.notices, items={1: Item("路灯", unannounced=True)})
+    same, moved = call(posted, room="三楼"), call(posted, START + SECOND)
+    assert (same.notices, same.items[1].unannounced) == (NOTICED.notices, True)
+    assert (moved.notices, moved.items[1].unannounced) == ((), False)
+
+
+def test_notice_days_are_whole_days_of_the_wall():
+    late, last = wall("11-22T00:00"), wall("11-21T23:59:59")
+    assert [days_short(COUNCIL, AFTER_MIDNIGHT, at) for at in (wall("11-01T00:00"), last, late)] == [0, 0, 1]
+    assert notice_words(COUNCIL, START, late) == "通知少 1 天：要提前 3 天，最早 11月25日 可以开。"
+    assert post(CALLED, last).notices == (Notice(last, "东门"),)
+    with pytest.raises(Refusal, match="通知少 1 天"):
+        post(CALLED, late)
+
+
+def test_a_notice_hung_within_the_last_year_and_not_in_the_future():
+    for accepted, beyond, words in ((START, SECOND, "不能在将来"), (START - YEAR, -SECOND, "太早")):
+        assert post(NOTICED, accepted).notices[-1].posted_at == accepted
+        with pytest.raises(Refusal, match=words):
+            post(NOTICED, accepted + beyond)
+
+
+def test_the_first_notice_counts_for_the_opening_and_one_in_time_announces_added_items():
+    added = do(NOTICED, "item_added", order=2, title="停车", about="")
+    late, in_time = post(added, wall("11-22T00:00")), post(added, wall("11-21T23:59"))
+    assert [state.items[2].unannounced for state in (added, late, in_time)] == [True, True, False]
+    assert codes(COUNCIL, late, "open") == []
+    assert codes(replace(COUNCIL, notice_days=0), replace(NOTICED, notices=()), "open") == []
+
+
+def test_short_notice_still_comes_before_the_meeting():
+    urgent = replace(CALLED, urgent="围墙要倒")
+    assert [codes(COUNCIL, urgent, "notice", at) for at in (START - SECOND, START)] == [[], [("notice", True)]]
+
+
+@pytest.mark.parametrize(("sent", "late"), [(wall("11-22T23:59:59"), False), (wall("11-23T00:00"), True), (None, True)])
+def test_material_is_in_time_until_the_end_of_its_last_day(sent, late):
+    facts = {"material_by": date(2026, 11, 22), "items": {1: Item("路灯", material_at=sent)}}
+    expected = [("material", True)] if late else []
+    assert codes(COUNCIL, meeting(**facts), "vote", item=1) == expected
+    assert codes(replace(COUNCIL, material_first=True), replace(NOTICED, **facts), "open") == expected
+    assert codes(COUNCIL, replace(NOTICED, **facts), "open") == []
+
+
+def test_material_that_is_added_to_counts_from_the_later_day():
+    def send(state, **more):
+        return do(state, "material_sent", order=1, text="报价", files=[], **more)
+
+    early = send(CALLED, handed_at=wall("11-20T10:00"))
+    assert [state.items[1].material_at for state in (early, send(early))] == [wall("11-20T10:00"), START]
+    assert send(CALLED, handed_at=START).items[1].material_at == START
+    with pytest.raises(Refusal, match="不能在将来"):
+        send(CALLED, handed_at=START + SECOND)
+
+
+def test_the_party_organisation_discussed_it_today_at_the_latest():
+    def classify(party_on):
+        fact = {"subject": "everybody", "party_record": "", "mandate": "M", "mandate_until": date(2027, 1, 1)}
+        return do(CALLED, "item_classified", AFTER_MIDNIGHT, order=1, party_on=party_on, **fact).items[1]
+
+    item = classify(date(2026, 11, 24))
+    assert (item.party_on, item.mandate_until) == (date(2026, 11, 24), date(2027, 1, 1))
+    assert classify(None).party_on is None
+    with pytest.raises(Refusal, match="不能在将来"):
+        classify(date(2026, 11, 25))
+
+
+@pytest.mark.parametrize(
+    ("party_on", "mandate_until", "blocked"), [(24, 24, False), (25, 24, True), (24, 23, True), (23, 25, False)]
+)
+def test_a_mandate_and_the_partys_discussion_hold_on_the_day_of_the_meeting(party_on, mandate_until, blocked):
+    item = Item("议题", party_on=date(2026, 11, party_on), mandate_until=date(2026, 11, mandate_until))
+    delegates, held = replace(COUNCIL, powers="delegated"), meeting(items={1: item})
+    expected = [("powers", True)] if blocked else []
+    assert codes(delegates, held, "vote", item=1) == expected
+    assert codes(delegates, held, "resolve", START + timedelta(days=5), 1) == expected
+
+
+def test_the_doors_open_three_hours_before():
+    doors = wall("11-24T16:00")
+    assert sign_in(CALLED, doors).seats["new"].came_at == doors
+    for written, words in ((doors - SECOND, "离开会还早"), (START, "早太多了")):
+        with pytest.raises(Refusal, match=words):
+            sign_in(CALLED, doors - SECOND, written)
+    anyone = replace(COUNCIL, quorum=None)
+    assert [codes(anyone, NOTICED, "open", at) for at in (doors - SECOND, doors)] == [[("early", True)], []]
+
+
+def test_a_sign_in_that_arrives_after_the_end_lies_between_the_doors_and_the_end():
+    for accepted, beyond in ((minutes(-180), -SECOND), (minutes(60), SECOND)):
+        assert sign_in(HELD, accepted, minutes(90)).seats["new"].came_at == accepted
+        with pytest.raises(Refusal, match="已经开完了"):
+            sign_in(HELD, accepted + beyond, minutes(90))
+    with pytest.raises(Refusal, match="已经开完了"):
+        sign_in(replace(HELD, phase=Phase.MINUTES), START, minutes(90))
+
+
+def test_a_meeting_sits_from_its_opening_to_its_end():
+    moments = (START - SECOND, START, minutes(60), minutes(60) + SECOND)
+    assert [in_session(meeting(), at) for at in moments] == [False, True, True, True]
+    assert [in_session(HELD, at, late=True) for at in moments] == [False, True, True, False]
+    assert (in_session(HELD, START), in_session(NOTICED, START)) == (False, False)
+    settled = meeting(items={1: Item("路灯", disposition="换")})
+    for state, act, item in ((meeting(), "vote", 1), (settled, "close", None)):
+        assert [codes(COUNCIL, state, act, at, item) for at in moments[:2]] == [[("phase", True)], []]
+
+
+def test_going_and_coming_back_follow_each_other():
+    def go(state, at):
+        return do(state, "signed_out", minutes(60), seat="s0", left_at=at)
+
+    def return_at(state, at):
+        return do(state, "came_back", minutes(60), seat="s0", at=at)
+
+    gone = go(meeting(), minutes(10))
+    back = return_at(gone, minutes(20))
+    assert back.seats["s0"] == Seat("member", "", START, away=((minutes(10), minutes(20)),))
+    assert go(meeting(), START).seats["s0"].left_at == START
+    assert return_at(gone, minutes(10)).seats["s0"].left_at is None
+    twice = return_at(go(back, minutes(20)), minutes(30))
+    for act, state, at in ((go, meeting(), START), (return_at, gone, minutes(10)), (go, twice, minutes(30))):
+        with pytest.raises(Refusal, match="不能早于"):
+            act(state, at - SECOND)
+
+
+@pytest.mark.parametrize(
+    ("figures", "blocks"),
+    [({}, False), ({"majority": None}, True), ({"eligible": "delegates"}, True)],
+    ids=["council", "hearing", "representatives"],
+)
+def test_too_few_stop_the_opening_of_a_hearing_and_of_representatives_only(figures, blocks):
+    procedure = replace(COUNCIL, **figures)
+    capacity = "representative" if figures.get("eligible") else "member"
+    states = (replace(NOTICED, seats={str(n): Seat(capacity, "", START) for n in range(there)}) for there in (13, 14))
+    assert [codes(procedure, state, "open") for state in states] == [[("quorum", blocks)], []]
+
+
+def break_off(state, at, present):
+    return do(state, "broken_off", minutes(60), at=at, entitled=21, present=present)
+
+
+def test_a_sitting_breaks_off_only_once_it_has_begun_and_too_few_are_there():
+    thin = left(meeting(), "s0", at=minutes(30))
+    for state, at, present, words in (
+        (thin, minutes(30) - SECOND, 14, "够法定人数"),
+        (thin, minutes(30), 14, "人数不对"),
+        (meeting(13), START - SECOND, 0, "还没有开"),
+        (replace(thin, procedure=replace(COUNCIL, quorum=None)), minutes(30), 13, "没有法定人数的要求"),
+    ):
+        with pytest.raises(Refusal, match=words):
+            break_off(state, at, present)
+    assert break_off(meeting(13), START, 13).phase is Phase.INQUORATE
+    broken = break_off(thin, minutes(40), 13)
+    assert broken.broken == (Broken(sitting=1, at=minutes(40), entitled=21, present=13, begun_at=START),)
+    assert [broken.seats[name].left_at for name in ("s0", "s1")] == [minutes(30), minutes(40)]
+
+
+def test_nobody_of_a_broken_sitting_counts_in_the_next():
+    again = call(break_off(meeting(13), minutes(40), 13), minutes(45), entitled=21)
+    before, after = (sign_in(again, at, minutes(60)) for at in (minutes(40), minutes(40) + SECOND))
+    assert (again.sitting, again.notices, again.opened_at, again.sitting_seats) == (2, (), None, {})
+    assert (before.seats["new"].sitting, before.seats["new"].left_at) == (1, minutes(40))
+    assert (after.seats["new"].sitting, after.seats["new"].left_at) == (2, None)
+    assert do(again, "signed_out", minutes(60), seat="s0", left_at=minutes(39)).seats["s0"].left_at == minutes(39)
+    with pytest.raises(Refusal, match="已经签退了"):
+        do(again, "signed_out", minutes(60), seat="s0", left_at=minutes(40))
+
+
+def test_one_person_stands_for_as_many_as_the_procedure_allows():
+    state = meeting(procedure=replace(COUNCIL, proxies=3))
+    for name, holder in (("a", "s1"), ("b", "s0"), ("c", "s0"), ("d", "s0")):
+        state = sign_in(state, START, seat=name, proxy=holder)
+    for held, holder, words in (
+        (state, "s0", "最多代 3 位"),
+        (state, "a", "要自己在场"),
+        (meeting(), "s0", "不能请人代"),
+    ):
+        with pytest.raises(Refusal, match=words):
+            sign_in(held, START, proxy=holder)
+
+
+def test_minutes_are_late_from_the_day_after_their_last():
+    held = do(meeting(items={}), "closed", summary="", minutes_by=date(2026, 12, 1))
+    assert why(COUNCIL, held, "post_minutes", wall("12-01T23:59:59")) == []
+    (late,) = why(COUNCIL, held, "post_minutes", wall("12-02T00:00"))
+    assert late.words == "纪要晚了 1 天：应当在 2026-12-01 以前公布。"
+    assert projection._due(held) == wall("12-02T00:00")
+
+
+def test_days_are_reckoned_from_the_day_on_the_wall():
+    procedure = replace(COUNCIL, material_days=2, summary_days=7, posting_days=15)
+    assert reckoning.material_by(procedure, AFTER_MIDNIGHT) == "2026-11-22"
+    assert reckoning.minutes_by(procedure, AFTER_MIDNIGHT) == "2026-12-01"
+    assert reckoning.posted_until(procedure, AFTER_MIDNIGHT) == date(2026, 12, 9)
+    assert (reckoning.material_by(COUNCIL, START), reckoning.minutes_by(COUNCIL, START)) == ("", "")
+    assert earliest(COUNCIL, now=AFTER_MIDNIGHT) == date(2026, 11, 27)
+    assert earliest(replace(COUNCIL, notice_days=0), now=START) is None
+
+
+@pytest.mark.parametrize(
+    ("facts", "day"),
+    [
+        ({}, 21),
+        ({"urgent": "围墙要倒"}, 24),
+        ({"material_by": date(2026, 11, 22)}, 21),
+        ({"material_by": date(2026, 11, 14)}, 14),
+        ({"material_by": date(2026, 11, 14), "items": {1: Item("通报", purpose="inform")}}, 21),
+    ],
+)
+def test_the_reminder_to_prepare_names_the_earlier_of_notice_and_material(facts, day):
+    assert projection._prepare_by(replace(CALLED, **facts)) == date(2026, 11, day)
