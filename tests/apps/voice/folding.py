@@ -1,0 +1,32 @@
+"""Matters folded from entries, without a database, in March 2026."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+
+from mulin.apps.voice.rules import matter
+from mulin.core.records.writing import Line
+
+
+def march(text: str) -> datetime:
+    """A day and hour on the wall in Shanghai, such as `02T12:00`."""
+    return datetime.fromisoformat(f"2026-03-{text}+08:00").astimezone(UTC)
+
+
+def step(state, verb: str, at: str = "03T12:00", **fact):
+    payload = {name: one.isoformat() if isinstance(one, datetime) else one for name, one in fact.items()}
+    return matter.step(state, Line(verb, "system", "", march(at), payload))
+
+
+def opened(**more):
+    """Heard on the 2nd at noon and due by the end of the 9th."""
+    fact = {"title": "灯", "class": "ordinary", "holder": "物业", "level": 0, "voices": ["a"], "category": "shared"}
+    return step(None, "opened", "02T12:00", due=march("10T00:00"), clock_start=march("02T12:00"), **fact | more)
+
+
+def promised(*days: int, clock: str = "nearest"):
+    """One promise for each day of March, named after that day."""
+    state = opened()
+    for day in days:
+        state = step(state, "promised", id=str(day), owner="物业", what="修", due=f"2026-03-{day:02}", clock=clock)
+    return state

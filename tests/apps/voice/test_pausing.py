@@ -1,0 +1,81 @@
+"""How long a clock may stand still, what its end becomes, and when it is told to be late."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.core.refusals import Refusal
+from tests.apps.voice.folding import march, opened, promised, step
+
+
+def pause(state, until, at="03T12:00", **fact):
+    return step(state, "paused", at, until=f"2026-03-{until:02}", **fact)
+
+
+def test_a_pause_lasts_at_least_until_the_end_of_today():
+    assert pause(opened(), 3, "03T23:59:59").paused_days == 1
+    with pytest.raises(Refusal, match="已经过了"):
+        pause(opened(), 3, "04T00:00")
+
+
+def test_all_pauses_together_keep_to_the_limit_of_the_class():
+    state = step(pause(opened(pause_days=7), 4), "resumed", "05T00:00")
+    with pytest.raises(Refusal, match="只能停 7 天，还能停 5 天，最晚停到 2026-03-10"):
+        pause(state, 11, "06T12:00")
+    one_left, none_left = (step(pause(state, last, "06T12:00"), "resumed", "12T00:00") for last in (9, 10))
+    assert (one_left.paused_days, none_left.paused_days) == (6, 7)
+    for used, words in ((one_left, "还能停 1 天，最晚停到 2026-03-12"), (none_left, "已经停满")):
+        with pytest.raises(Refusal, match=words):
+            pause(used, 20, "12T12:00")
+
+
+def test_a_pause_never_brings_the_end_forward():
+    for due in ("10T00:00", "13T00:00"):
+        state = pause(opened(), 5, due=march(due))
+        assert (state.due, state.unpaused_due, state.paused_at) == (march(due), march("10T00:00"), march("03T12:00"))
+    with pytest.raises(Refusal, match="不能让时限变早"):
+        pause(opened(), 5, due=march("09T23:59:59"))
+
+
+def test_a_pause_broken_off_counts_the_days_it_took_and_ends_between_both_ends():
+    state = pause(opened(), 9, due=march("17T00:00"))
+    for accepted, refused in (("10T00:00", "09T23:59:59"), ("17T00:00", "17T00:00:01")):
+        back = step(state, "resumed", "05T09:00", due=march(accepted))
+        assert (back.due, back.paused_days) == (march(accepted), 2)
+        assert (back.paused_until, back.paused_at, back.unpaused_due) == (None, None, None)
+        with pytest.raises(Refusal, match="算得不对"):
+            step(state, "resumed", "05T09:00", due=march(refused))
+
+
+def test_a_pause_that_ran_out_keeps_its_end_and_all_its_days():
+    back = step(pause(opened(), 9, due=march("17T00:00")), "resumed", "10T00:00", due=march("12T00:00"))
+    assert (back.due, back.paused_days) == (march("17T00:00"), 7)
+
+
+def test_entries_without_an_end_move_the_clock_by_the_time_itself():
+    state = pause(opened(), 5)
+    assert (state.due, step(state, "resumed", "04T18:00").due) == (march("12T12:00"), march("11T06:00"))
+
+
+def test_a_pause_moves_each_promise_and_remembers_its_day():
+    state = pause(promised(6, 20), 5, due=march("07T00:00"), days={"6": "2026-03-09", "20": "2026-03-23"})
+    assert (state.due, [one.unpaused for one in state.promises]) == (
+        march("10T00:00"),
+        [date(2026, 3, 6), date(2026, 3, 20)],
+    )
+    back = step(state, "resumed", "04T12:00", due=None, days={"6": "2026-03-07"})
+    assert (back.due, [(one.due.day, one.unpaused) for one in back.promises]) == (
+        march("08T00:00"),
+        [(7, None), (23, None)],
+    )
+
+
+def test_lateness_is_told_from_the_end_one_step_at_a_time():
+    told = step(opened(), "late_told", "10T00:00", step=1)
+    assert (told.told, step(told, "late_told", "13T00:00", step=2).told) == (1, 2)
+    for state, at, number in ((opened(), "09T23:59:59", 1), (told, "13T00:00", 1), (told, "13T00:00", 3)):
+        with pytest.raises(Refusal, match="晚"):
+            step(state, "late_told", at, step=number)
+    assert pause(told, 20, "11T12:00").told == 0

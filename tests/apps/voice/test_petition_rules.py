@@ -1,0 +1,69 @@
+"""The days of a formal complaint that was received on 2 March 2026."""
+
+from __future__ import annotations
+
+from datetime import UTC, date, datetime
+
+import pytest
+
+from mulin.apps.voice.rules import petition
+from mulin.apps.voice.rules.petition import ACCEPTED, ANSWERED, DECLINED, EXTENDED, RECEIVED, SERVED
+from mulin.core.records.writing import Line
+from mulin.core.refusals import Refusal
+
+
+def line(verb, day, **fact):
+    return Line(verb, "system", "", datetime.fromisoformat(f"2026-{day}T00:30+08:00").astimezone(UTC), fact)
+
+
+def served(day, today="", way="hand"):
+    return line(SERVED, today or day, on=f"2026-{day}", way=way)
+
+
+def fold(*lines):
+    return petition.fold([line(RECEIVED, "03-05", on="2026-03-02", limits=list(petition.STATUTORY)), *lines])
+
+
+TAKEN = (line(ACCEPTED, "03-10"), served("03-12"))
+
+
+@pytest.mark.parametrize(
+    ("lines", "due_on"),
+    [
+        ((), date(2026, 3, 17)),
+        (TAKEN[:1], date(2026, 3, 17)),
+        (TAKEN, date(2026, 5, 9)),
+        ((*TAKEN, line(EXTENDED, "05-09", days=1)), date(2026, 5, 9)),
+        ((*TAKEN, line(EXTENDED, "05-09", days=1), served("05-09")), date(2026, 5, 10)),
+        ((*TAKEN, line(EXTENDED, "05-09", days=30), served("05-09")), date(2026, 6, 8)),
+        ((*TAKEN, line(ANSWERED, "04-01"), served("04-03")), None),
+        ((line(DECLINED, "03-10"), served("03-12")), None),
+    ],
+)
+def test_a_deadline_stands_until_its_letter_is_served(lines, due_on):
+    assert fold(*lines).due_on == due_on
+
+
+def test_extensions_come_before_the_end_and_make_thirty_days_together():
+    once = (*TAKEN, line(EXTENDED, "05-01", days=20), served("05-01"))
+    assert fold(*once, line(EXTENDED, "05-29", days=10)).answer_by == date(2026, 6, 8)
+    for day, days, words in (
+        ("05-29", 11, "还能延长 10 天"),
+        ("05-29", 0, "还能延长 10 天"),
+        ("05-30", 1, "期限已经过了"),
+    ):
+        with pytest.raises(Refusal, match=words):
+            fold(*once, line(EXTENDED, day, days=days))
+
+
+@pytest.mark.parametrize(("accepted", "refused"), [("03-10", "03-09"), ("03-12", "03-13")])
+def test_a_letter_is_served_between_its_day_and_today(accepted, refused):
+    assert not fold(TAKEN[0], served(accepted, today="03-12")).unserved
+    with pytest.raises(Refusal, match="送达的日子"):
+        fold(TAKEN[0], served(refused, today="03-12"))
+
+
+def test_thirty_days_for_a_review_run_from_receiving_the_answer():
+    answered = (*TAKEN, line(ANSWERED, "04-01"))
+    assert fold(*answered, served("04-03", today="04-10", way="post")).review_by == date(2026, 5, 3)
+    assert (fold(*answered, served("04-03", way="unreachable")).review_by, fold(*TAKEN).review_by) == (None, None)
