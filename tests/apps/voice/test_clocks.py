@@ -10,9 +10,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from mulin.apps.voice.actions import answering, clocks, intake, joining, judging, matters
+from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.rules import Version, set_class
 from mulin.apps.voice.models import Matter, ResponseClass
 from mulin.apps.voice.queries import classes
+from mulin.apps.voice.queries.matters import may_say_again
 from mulin.apps.voice.queries.timeline import story
 from mulin.apps.voice.rules import clock
 from mulin.apps.voice.rules.clock import Allowance
@@ -21,7 +23,7 @@ from mulin.core.records.days import ZONE, end_of, local_day
 from mulin.core.records.holidays import NOTICES
 from mulin.core.records.workdays import Calendar
 from mulin.core.refusals import Refusal
-from tests.world import NOON, World, later
+from tests.world import NOON, World, later, photo
 
 FIRST = datetime(1986, 1, 1, tzinfo=UTC)
 moments = st.integers(0, 42 * 365 * 24 * 60).map(lambda minute: FIRST + timedelta(minutes=minute))
@@ -216,3 +218,21 @@ def test_danger_is_told_the_minute_it_is_late(world: World) -> None:
     assert clocks.tell_late(now=later(hours=1, minutes=59)) == 0
     assert clocks.tell_late(now=later(hours=2)) == 1
     assert told(number) == ["晚了，报给桂花新村居委会"]
+
+
+@pytest.mark.parametrize("done", [True, False])
+def test_an_answer_is_judged_for_seven_days_and_called_broken_for_ninety_more(world: World, *, done: bool) -> None:
+    number, answer = opened(world), {"by": world.unit, "now": NOON}
+    if done:
+        answering.promise(number=number, what="修", due=date(2026, 3, 5), **answer)
+        promise = get(number).commitments.get().uuid
+        answering.deliver(number=number, commitment=promise, text="修好了", photos=[Photo(photo())], **answer)
+    else:
+        answering.explain(number=number, text="办不了", ground="没钱", **answer)
+    end, last, second = end_of(date(2026, 3, 9)), end_of(date(2026, 6, 7)), timedelta(seconds=1)
+    assert [judging.close_windows(now=at) for at in (end - second, end)] == [0, 1]
+    assert [may_say_again(get(number), now=at) for at in (last, last + second)] == [True, False]
+    again = {"voice": number, "text": "又坏了", "by": world.worker}
+    with pytest.raises(Refusal, match="超过 90 天"):
+        judging.say_again(**again, now=last + second)
+    assert judging.say_again(**again, now=last).round == 2

@@ -1,0 +1,67 @@
+"""When each task after a meeting is due. The meeting is on Tuesday, 24 November 2026."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.apps.deliberation import actions
+from mulin.core.gate import SYSTEM
+from mulin.core.meetings import actions as meetings
+from mulin.core.records import owed
+from mulin.core.refusals import Refusal
+from tests.apps.governance.bodies import Sitting
+from tests.core.nouns import NOW, build, later
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def town():
+    return build()
+
+
+@pytest.fixture
+def sitting(town):
+    held = Sitting(town.gh, "assembly", "resident", 2)
+    meetings.classify(order=1, subject="everyday", **held.how)
+    return held.open()
+
+
+def due(town, kind, days=0):
+    return [task.due for task in owed.waiting(town.secretary, now=later(days=days)) if task.kind.name == kind]
+
+
+def on(days):
+    return {"by": SYSTEM, "now": later(days=days)}
+
+
+def test_a_wanted_meeting_gets_its_day_within_a_week(town):
+    meetings.open_meeting(title="晾衣架", place=town.gh, procedure="council", by=SYSTEM, now=NOW)
+    assert due(town, "meetings.call") == [date(2026, 12, 1)]
+
+
+def test_minutes_and_posting_are_due_in_a_week_and_signatures_a_week_after_the_minutes(town, sitting):
+    sitting.resolve()
+    sitting.close()
+    assert due(town, "meetings.minutes") == due(town, "resolutions.post") == [date(2026, 12, 1)]
+    meetings.post_minutes(number=sitting.number, text="议定了。", **on(2))
+    assert due(town, "meetings.confirm", 2) == [date(2026, 12, 3)]
+
+
+def test_the_days_of_posting_objections_and_duties(town, sitting):
+    how = {"number": sitting.resolve()}
+    sitting.close()
+    with pytest.raises(Refusal, match="公示最早到12月9日才满"):
+        actions.set_duty(owner=town.property, what="装灯", due=date(2026, 12, 8), **how, **on(1))
+    for what, day in (("装灯", 9), ("补漆", 14), ("立牌子", 20)):
+        actions.set_duty(owner=town.property, what=what, due=date(2026, 12, day), **how, **on(1))
+    row = actions.post(where="北门", posted_at=later(days=2), **how, **on(3))
+    assert due(town, "resolutions.force", 3) == [date(2026, 12, 11)]
+    assert [due(town, "resolutions.slips", days) for days in (17, 18)] == [[date(2026, 12, 11)], []]
+    actions.object_to(text="太贵", channel="paper", name="老周", **how, **on(3))
+    assert due(town, "resolutions.objections", 3) == [date(2026, 12, 4)]  # five working days from a Friday
+    actions.answer_objections(orders=[1], upheld=False, reason="比过价了", **how, **on(4))
+    actions.put_in_force(**how, **on(26))
+    assert {one.what: one.due_on.day for one in row.duties.all()} == {"装灯": 20, "补漆": 23, "立牌子": 20}
