@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 
 from django.http import HttpResponse
 
+from mulin.core.exports import Disclosure, as_download
 from mulin.engines import typeset
 from mulin.engines.typeset.press import Name
 
@@ -35,7 +36,7 @@ def local_sheet(kind: Name, data: typeset.Piece | Sequence[typeset.Piece], place
 
 
 def as_pdf(
-    kind: Name, data: typeset.Piece | Sequence[typeset.Piece], *, file: str, place_path: str = ""
+    kind: Name, data: typeset.Piece | Sequence[typeset.Piece], *, file: str, discloses: Disclosure, place_path: str = ""
 ) -> HttpResponse:
     """Print it as paper of the community there; the browser keeps no copy.
 
@@ -46,9 +47,8 @@ def as_pdf(
     except typeset.NoFont as reason:
         return not_printed(reason)
     response = HttpResponse(sheet.pdf, content_type="application/pdf")
-    response["Content-Disposition"] = f'inline; filename="{file}.pdf"'
     response["Cache-Control"] = "no-store"
-    return response
+    return as_download(response, f"{file}.pdf", discloses=discloses, inline=True)
 
 
 def not_printed(reason: Exception) -> HttpResponse:

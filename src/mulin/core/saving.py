@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterable, Sequence
 from django.http import HttpRequest, HttpResponse
 from django.utils import timezone, translation
 from django.utils.functional import Promise
-from django.utils.http import content_disposition_header
 
 from mulin.core.csv_export import as_csv, as_xlsx
+from mulin.core.exports import Disclosure, as_download
 from mulin.core.records.days import local_day
 
 FORMS: dict[str, tuple[str, Callable[[Iterable[Sequence[object]]], bytes]]] = {
@@ -22,7 +22,11 @@ FORMS: dict[str, tuple[str, Callable[[Iterable[Sequence[object]]], bytes]]] = {
 
 
 def saved(
-    request: HttpRequest, title: str | Promise, table: Callable[[], Iterable[Sequence[object]]]
+    request: HttpRequest,
+    title: str | Promise,
+    table: Callable[[], Iterable[Sequence[object]]],
+    *,
+    discloses: Disclosure,
 ) -> HttpResponse | None:
     """The list as a file where the address asks for one (`?save=xlsx`); None where the page is wanted.
 
@@ -35,5 +39,4 @@ def saved(
     with translation.override("zh-hans"):
         response = HttpResponse(write(table()), content_type=kind)
         name = f"{title}-{local_day(timezone.now())}.{form}"
-    response["Content-Disposition"] = content_disposition_header(True, name) or "attachment"
-    return response
+    return as_download(response, name, discloses=discloses)

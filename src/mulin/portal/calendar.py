@@ -28,6 +28,7 @@ from mulin.apps.election.models import Election
 from mulin.apps.election.queries import public as elections
 from mulin.apps.surveys.models import Survey
 from mulin.core import gate
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.gate import PASSER_BY, Viewer
 from mulin.core.meetings.models import Meeting
 from mulin.core.pages import Request, page
@@ -258,5 +259,5 @@ def feed(request: Request) -> HttpResponse:
     for dated in occasions.between(now - meetings.PAST, now + AHEAD, now=now, within=within):
         made.add_component(_occasion_event(dated, host, request.build_absolute_uri(_occasion(dated).url)))
     response = HttpResponse(made.to_ical(), content_type=TYPE)
-    response["Content-Disposition"] = 'inline; filename="calendar.ics"'
+    as_download(response, "calendar.ics", discloses=NOBODY, inline=True)
     return shared(response, 900)

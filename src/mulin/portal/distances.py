@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate, measuring, news
+from mulin.core.exports import NOBODY
 from mulin.core.language import in_english
 from mulin.core.measured import LANDLESS, NEWCOMERS, Book, Count, Sum
 from mulin.core.pages import Request, page
@@ -222,7 +223,9 @@ def sheet(request: Request) -> HttpResponse:
         dense=True,
         english=in_english(),
     )
-    return as_pdf("poster", poster, file=f"distances-{place.code}-{book.month:%Y-%m}", place_path=place.path)
+    return as_pdf(
+        "poster", poster, file=f"distances-{place.code}-{book.month:%Y-%m}", place_path=place.path, discloses=NOBODY
+    )
 
 
 def _pieces(span: news.Span) -> Iterator[news.Piece]:

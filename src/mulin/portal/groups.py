@@ -19,6 +19,7 @@ from mulin.apps.voice.desk.exporting import matters_saved
 from mulin.apps.voice.queries.matters import ROWS, Filters, matters, rows_of
 from mulin.core import gate
 from mulin.core.access.models import Login
+from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions, queries
 from mulin.core.groups.models import Group, Kind
@@ -81,7 +82,7 @@ def group_list(request: Request) -> HttpResponse:
     viewer = request.viewer
     words, kind = request.GET.get("q", "")[:80], request.GET.get("kind", "")
     rows = queries.listed(viewer, verb="people.read", words=words, kind=kind if kind in Kind.values else "")
-    if file := saved(request, "单位名单", lambda: group_table(rows)):
+    if file := saved(request, "单位名单", lambda: group_table(rows), discloses=NOBODY):
         return file
     context = {
         "page": Paginator(rows, LISTED).get_page(request.GET.get("page")),

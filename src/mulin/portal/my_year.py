@@ -14,7 +14,7 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
+from django.utils.translation import gettext_noop, ngettext
 from django.views.decorators.cache import never_cache
 
 from mulin.apps.care.models import Helper, Pair
@@ -23,7 +23,7 @@ from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.paper import day_text, frame, short
 from mulin.apps.timebank.rules.sentences import spoken
 from mulin.core import gate
-from mulin.core.access.actions import look
+from mulin.core.exports import Disclosure
 from mulin.core.groups.models import Membership, Office
 from mulin.core.groups.queries import in_office
 from mulin.core.meetings.models import Attendance, Meeting
@@ -105,7 +105,8 @@ def _sheet(person: Person, now: datetime) -> HttpResponse:
             blocks += [typeset.Heading(title), typeset.Steps(steps)]
     title = _("我的 %(year)s 年") % {"year": found["year"]}
     piece = typeset.LargePrint(title=title, blocks=blocks, printed=local_day(now), **frame(person.place_path))
-    return as_pdf("large_print", piece, file="year", place_path=person.place_path)
+    discloses = Disclosure([person.uuid], "hours", gettext_noop("打印给本人"))
+    return as_pdf("large_print", piece, file="year", place_path=person.place_path, discloses=discloses)
 
 
 @page(signed_in=True)
@@ -129,5 +130,4 @@ def year_for_her(request: Request, uuid: UUID) -> HttpResponse:
     person = gate.get(Person.objects.all(), viewer, "read", uuid=uuid)
     if not viewer.can("hours.keep", person.place_path):
         raise Http404
-    with look(subjects=[person.uuid], field="hours", purpose="爱心储蓄卡", by=viewer, now=now):
-        return _sheet(person, now)
+    return _sheet(person, now)

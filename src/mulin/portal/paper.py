@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import paper
 from mulin.apps.voice.models import Sheet
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import not_printed
 from mulin.engines import typeset
@@ -64,5 +65,4 @@ def form_pdf(request: Request, name: str) -> HttpResponse:
     except typeset.NoFont as reason:
         return not_printed(reason)
     response = HttpResponse(sheet.pdf, content_type="application/pdf")
-    response["Content-Disposition"] = f'inline; filename="{name}.pdf"'
-    return response
+    return as_download(response, f"{name}.pdf", discloses=NOBODY, inline=True)

@@ -9,10 +9,14 @@ from django.shortcuts import render
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import gettext_noop
 
+from mulin.apps.voice.actions.photos import HERS
+from mulin.apps.voice.models import Voice
 from mulin.canon import read_code
 from mulin.core import gate
 from mulin.core.access.naming import names
+from mulin.core.exports import NOBODY, Disclosure, as_download, uuids_in
 from mulin.core.pages import Request, page
 from mulin.core.records import queries
 from mulin.core.records.attachments import folder
@@ -107,7 +111,9 @@ def photo(request: Request, uuid: str) -> HttpResponse:
         raise Http404
     response = HttpResponse(path.read_bytes(), content_type=row.content_type)
     if row.content_type != "image/jpeg":
-        response["Content-Disposition"] = f'attachment; filename="{row.uuid}.pdf"'
+        speaker = uuids_in(Voice.objects.filter(thread=row.thread_id), "speaker__uuid")
+        discloses = Disclosure(speaker, "words", gettext_noop("下载交来的文件")) if row.role in HERS else NOBODY
+        as_download(response, f"{row.uuid}.pdf", discloses=discloses)
     public = row.audience == Attachment.PUBLIC and row.thread.public
     response["Cache-Control"] = "private, max-age=86400" if public else "private, no-store"  # it may be taken back
     return response

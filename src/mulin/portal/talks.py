@@ -24,6 +24,7 @@ from mulin.apps.voice.desk.exporting import matters_saved
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem, Attendance, Capacity, Meeting
 from mulin.core.meetings.queries import OVER
@@ -169,7 +170,7 @@ def talks(request: Request) -> HttpResponse:
             one = found.get(place.path, Counted())
             whole.add(one)
             table.append((place, one.cells()))
-    if file := saved(request, f"{year}年开会开出了什么", lambda: _figures(table)):
+    if file := saved(request, f"{year}年开会开出了什么", lambda: _figures(table), discloses=NOBODY):
         return file
     context = {"year": year, "today": today, "table": table, "whole": whole.cells()}
     return render(request, "portal/talks.html", context)
@@ -191,7 +192,7 @@ def talk_rows(request: Request, what: str) -> HttpResponse:
             rows = meetings.annotate(n=counts).filter(n__gt=0)
         listed = rows.select_related("thread", "place").order_by("-starts_at", "-pk")
         title = PEOPLE[what][0] if what in PEOPLE else HELD
-        if file := saved(request, HELD, lambda: meeting_table(listed)):
+        if file := saved(request, HELD, lambda: meeting_table(listed), discloses=NOBODY):
             return file
         context |= {"title": title, "page": Paginator(listed, ROWS).get_page(request.GET.get("page"))}
         return render(request, "portal/talk_meetings.html", context)

@@ -63,7 +63,9 @@ def test_a_year_is_bound_for_its_writer_alone(world: World, written: DiaryEntry)
     ):
         assert part in text
     assert text.endswith("3幢2012第3页，共3页")
-    assert not Look.objects.exists()
+    assert set(Look.objects.values_list("subject", "purpose")) == {
+        (one.uuid, "民情日记装订本") for one in (world.wang, world.li)
+    }
     assert "去年的事" not in text
     assert "同事自己的" not in text
     for none in ("2024", "1000", "99999", "2026/2"):

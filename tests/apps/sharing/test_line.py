@@ -155,9 +155,12 @@ def test_who_moved_away_is_on_the_list_and_on_no_page_of_her_neighbours(town: To
     mark_left(person=wang, **town.how)
     path = reverse("sharing:sheet", args=[town.village.uuid, "late"])
     keepers = text_of(desk.client.get(path).content)
-    assert ("王桂芳" in keepers, wang.phone in keepers, Look.objects.count()) == (True, False, 0)
+    assert ("王桂芳" in keepers, wang.phone in keepers) == (True, False)
     assert wang.phone in text_of(signed_in("yx-worker", "worker", town.world.yx).get(path).content)
-    assert Look.objects.get().subject == wang.uuid
+    assert list(Look.objects.order_by("pk").values_list("subject", "field")) == [
+        (wang.uuid, "loans"),
+        (wang.uuid, "phone"),
+    ]
     assert [task.text for task in owed.waiting(town.world.stranger, now=town.now) if "sharing" in task.kind.name] == [
         "银杏书屋"
     ]

@@ -10,11 +10,13 @@ from posixpath import commonpath
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 from PIL import Image, ImageOps
 
 from mulin.apps.care.models import Assessment, Contact, Helper, Pair
 from mulin.apps.care.queries.mine import door_code
 from mulin.apps.care.rules.codes import EYES, NEEDS, OUTCOMES, TIPS, split, told
+from mulin.core.exports import Disclosure
 from mulin.core.language import in_english, short_day
 from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
@@ -58,10 +60,15 @@ def _shared(pairs: Sequence[Pair]) -> str:
     return commonpath([pair.person.place_path for pair in pairs]) if pairs else ""
 
 
+def _both_sides(pairs: Sequence[Pair], purpose: str) -> Disclosure:
+    return Disclosure([person.uuid for pair in pairs for person in (pair.person, pair.helper.person)], "care", purpose)
+
+
 def letters(pairs: Sequence[Pair], known: Mapping[int, Assessment], *, today: date) -> HttpResponse:
     """One to each side of every pair. The helper's has a door on it only once both have said yes."""
     found = [letter for pair in pairs for letter in _both(pair, known.get(pair.person_id), today)]
-    return as_pdf("letter", found, file="letters", place_path=_shared(pairs))
+    discloses = _both_sides(pairs, gettext_noop("打印结对的信"))
+    return as_pdf("letter", found, file="letters", place_path=_shared(pairs), discloses=discloses)
 
 
 def _both(pair: Pair, stands: Assessment | None, today: date) -> list[typeset.Letter]:
@@ -95,7 +102,10 @@ def _about(person: Person, what: str) -> dict[str, str]:
 
 def slips(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
     """For helpers without a telephone: filled in at the door, signed by who was visited, typed in by a worker."""
-    return as_pdf("form", [_slip(request, pair) for pair in pairs], file="visit", place_path=_shared(pairs))
+    discloses = _both_sides(pairs, gettext_noop("打印走访回条"))
+    return as_pdf(
+        "form", [_slip(request, pair) for pair in pairs], file="visit", place_path=_shared(pairs), discloses=discloses
+    )
 
 
 def _slip(request: HttpRequest, pair: Pair) -> typeset.Form:
@@ -142,7 +152,8 @@ def door(
         scan=_("帮扶人到了扫这里"),
         english=in_english(),
     )
-    return as_pdf("poster", card, file="door", place_path=person.place_path)
+    discloses = Disclosure([person.uuid, *(helper.person.uuid for helper in helpers)], "care", gettext_noop("打印门卡"))
+    return as_pdf("poster", card, file="door", place_path=person.place_path, discloses=discloses)
 
 
 def _square(one: Contact | Helper) -> bytes:

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from datetime import datetime
 
 from django.db.models import QuerySet
 
 from mulin.apps.care.models import Ask, Assessment, Contact, Helper, Pair, Visit
 from mulin.apps.care.queries.pairs import needs_of
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RHYTHMS, SLOTS, TIPS, Text, told
-from mulin.core.access.actions.looks import look
-from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.table import WHO, Whereabouts
 
@@ -30,10 +27,8 @@ def _helped(rows: list[Pair | Assessment]) -> tuple[str, object]:
     return "、".join(pair.helper.person.name for pair in pairs), min(days, default="")
 
 
-def home_table(
-    rows: Iterable[Pair | Assessment], *, purpose: str, by: Viewer, now: datetime
-) -> Iterator[tuple[object, ...]]:
-    """A line for each household: its needs, who helps, when next. That it was looked at is written down for each."""
+def home_table(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[object, ...]]:
+    """A line for each household: its needs, who helps, when next."""
     yield (
         *WHO, "需要帮什么", "有多要紧", "多久去一次", "上门要注意", "什么时候方便", "哪天以前要重新看过", "本人签了字",
         "帮扶人", "下一次",
@@ -41,8 +36,7 @@ def home_table(
     homes, where = defaultdict[Person, list[Pair | Assessment]](list), Whereabouts()
     for row in rows:
         homes[row.person].append(row)
-    with look(subjects=[person.uuid for person in homes], field="care", purpose=purpose, by=by, now=now):
-        known = needs_of(person.pk for person in homes)
+    known = needs_of(person.pk for person in homes)
     for person, about in homes.items():
         stands = known.get(person.pk)
         needs: tuple[object, ...] = ("",) * 7
@@ -70,15 +64,14 @@ def helper_table(rows: QuerySet[Helper]) -> Iterator[tuple[object, ...]]:
         )
 
 
-def visit_table(rows: QuerySet[Visit], *, purpose: str, by: Viewer, now: datetime) -> Iterator[tuple[object, ...]]:
-    """Every visit, the latest first. That it was looked at is written down for each household."""
+def visit_table(rows: QuerySet[Visit]) -> Iterator[tuple[object, ...]]:
+    """Every visit, the latest first."""
     yield "去谁家", "社区", "门牌", "谁去", "去做什么", "约在", "几点到", "几点走", "到哪一步", "怎么样"
     rows = rows.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
-    where, subjects = Whereabouts(), list(rows.order_by().values_list("pair__person__uuid", flat=True).distinct())
-    with look(subjects=subjects, field="care", purpose=purpose, by=by, now=now):
-        for row in rows.iterator(chunk_size=500):
-            what = row.pair.helper.person.name, row.get_service_display(), row.starts_at, row.began_at, row.ended_at
-            yield *where.of(row.pair.person), *what, row.get_state_display(), row.get_outcome_display()
+    where = Whereabouts()
+    for row in rows.iterator(chunk_size=500):
+        what = row.pair.helper.person.name, row.get_service_display(), row.starts_at, row.began_at, row.ended_at
+        yield *where.of(row.pair.person), *what, row.get_state_display(), row.get_outcome_display()
 
 
 def contact_table(rows: QuerySet[Contact]) -> Iterator[tuple[object, ...]]:

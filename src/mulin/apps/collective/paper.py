@@ -113,17 +113,22 @@ def _door(stake: Stake) -> str:
     return str(stake.person.place.title) if stake.person else ""
 
 
+def listed_stakes(row: Statement) -> list[Stake]:
+    """The stakes on a posted list of members, in the order of the doors."""
+    wanted = set(json.loads(row.content)["stakes"])
+    stakes = row.books.stakes.select_related("person__place").order_by("person__place_path", "pk")
+    return [one for one in stakes if one.uuid.hex in wanted]
+
+
 def members(row: Statement, day: date, link: str) -> typeset.Record:
     """Who is a member. Nobody's stake is on it: with the sum for one share that would tell what she gets."""
     listed = json.loads(row.content)
-    wanted = set(listed["stakes"])
-    stakes = row.books.stakes.select_related("person__place").order_by("person__place_path", "pk")
-    names = [f"{one.name} {_door(one)}".strip() for one in stakes if one.uuid.hex in wanted]
+    names = [f"{one.name} {_door(one)}".strip() for one in listed_stakes(row)]
     padded = [*names, *[""] * ACROSS]
     rows = [padded[at : at + ACROSS] for at in range(0, max(1, len(names)), ACROSS)]
     said = _("成员 %(members)s 人，共 %(shares)s。自己有多少份额，凭邻里卡能看，也可以到服务台问。")
     blocks: list[typeset.Block] = [
-        Paragraph(said % {"members": len(wanted), "shares": wording.shares(listed["shares"])}),
+        Paragraph(said % {"members": len(listed["stakes"]), "shares": wording.shares(listed["shares"])}),
         Table([Column(_("姓名"))] * ACROSS, rows),
     ]
     return _wall(row, blocks, day, link, wording.day(row.last))

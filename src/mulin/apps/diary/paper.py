@@ -7,9 +7,11 @@ from datetime import date, datetime
 
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.personal_data import STRUCK
+from mulin.core.exports import Disclosure
 from mulin.core.language import in_english, short_day
 from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
@@ -42,7 +44,9 @@ def volume_pdf(
         found=_("这是一本私人的工作笔记。捡到了请不要翻看，打个电话，我们来取。"),
         english=in_english(),
     )
-    return as_pdf("volume", piece, file=f"diary-{year}", place_path=rows[-1].place.path)
+    people = [person.uuid for row in rows for person in row.people.all()]
+    discloses = Disclosure(people, "diary", gettext_noop("民情日记装订本"))
+    return as_pdf("volume", piece, file=f"diary-{year}", place_path=rows[-1].place.path, discloses=discloses)
 
 
 def copy_pdf(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: date) -> HttpResponse:
@@ -68,7 +72,8 @@ def copy_pdf(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: 
         points=20,
         english=in_english(),
     )
-    return as_pdf("large_print", piece, file="diary-copy", place_path=rows[-1].place.path)
+    discloses = Disclosure([person.uuid], "diary", gettext_noop("把日记抄给本人"))
+    return as_pdf("large_print", piece, file="diary-copy", place_path=rows[-1].place.path, discloses=discloses)
 
 
 def without(text: str, names: Iterable[str]) -> str:

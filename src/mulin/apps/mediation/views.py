@@ -14,12 +14,14 @@ from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.mediation import actions, forms, paper, queries, rules
 from mulin.apps.mediation.models import Case, Note
 from mulin.apps.mediation.policies import VERB
 from mulin.core import gate
 from mulin.core.access import person_lookup
+from mulin.core.exports import Disclosure
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries.identity import unregistered
 from mulin.core.meetings.views.asked import ROWS, done, kept
@@ -164,4 +166,7 @@ def printed(request: Request, number: str, name: str) -> HttpResponse:
     if name not in paper.offered(file):
         raise Http404
     made = paper.PAPERS[name](file, local_day(now))
-    return as_pdf("record", made, file=f"{number}-{name}", place_path=file.case.place.path)
+    discloses = Disclosure(
+        [one.person.uuid for one in file.parties if one.person], "mediation", gettext_noop("打印调解文书")
+    )
+    return as_pdf("record", made, file=f"{number}-{name}", place_path=file.case.place.path, discloses=discloses)

@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.queries.circle import Near
+from mulin.core.exports import NOBODY
 from mulin.core.language import in_english
 from mulin.core.pdf_response import as_pdf
 from mulin.core.places.models import Place
@@ -54,4 +55,4 @@ def stairwell(
         scan=_("扫一扫，看地图和怎么走"),
         english=in_english(),
     )
-    return as_pdf("poster", piece, file=f"walk-{place.code}", place_path=place.path)
+    return as_pdf("poster", piece, file=f"walk-{place.code}", place_path=place.path, discloses=NOBODY)

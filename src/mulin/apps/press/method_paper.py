@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.press.models import Method
 from mulin.apps.press.queries.methods import Told
 from mulin.apps.press.rules.methods import PARTS
+from mulin.core.exports import NOBODY
 from mulin.core.language import in_english
 from mulin.core.pdf_response import as_pdf
 from mulin.core.places.queries import duty_phone, street
@@ -51,4 +52,4 @@ def sheet(request: HttpRequest, method: Method, told: Sequence[Told], *, today: 
         number=method.thread.number,
         english=in_english(),
     )
-    return as_pdf("poster", piece, file=method.thread.number, place_path=method.place_path)
+    return as_pdf("poster", piece, file=method.thread.number, place_path=method.place_path, discloses=NOBODY)

@@ -9,6 +9,7 @@ from django.http import HttpResponse
 from django.utils.translation import gettext as _
 
 from mulin.apps.privacy.queries import Section, controller
+from mulin.core.exports import NOBODY
 from mulin.core.language import in_english
 from mulin.core.pdf_response import as_pdf
 from mulin.core.places.queries import duty_phone, street
@@ -35,4 +36,4 @@ def pdf(title: str, sections: Sequence[Section], *, today: date, signing: Sequen
         day=today,
         english=in_english(),
     )
-    return as_pdf("record", record, file="privacy")
+    return as_pdf("record", record, file="privacy", discloses=NOBODY)

@@ -15,6 +15,7 @@ from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries.brief import Attempt, Counted, Event
 from mulin.apps.reports.queries.brief_sentences import sentences
 from mulin.apps.voice.rules.state import Result
+from mulin.core.exports import NOBODY
 from mulin.core.language import in_english, short_day
 from mulin.core.pdf_response import as_pdf
 from mulin.core.places.queries import duty_phone, street
@@ -146,4 +147,4 @@ def brief_pdf(request: HttpRequest, brief: Brief, found: Counted, *, now: dateti
     number = brief.thread.number
     link = request.build_absolute_uri(reverse("reports:brief", args=[number]))
     piece = printed(brief, found, link=link, now=now)
-    return as_pdf("brief", piece, file=f"{number}-brief", place_path=brief.place.path)
+    return as_pdf("brief", piece, file=f"{number}-brief", place_path=brief.place.path, discloses=NOBODY)

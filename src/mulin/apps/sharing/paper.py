@@ -8,12 +8,13 @@ from typing import Any
 
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.models import LIVE, Box, Copy, Loan, Station, Stocktake
 from mulin.apps.sharing.queries import catalogue, loans, stations, stock
 from mulin.apps.sharing.rules.terms import span
 from mulin.core import gate
-from mulin.core.access.actions import look
+from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.gate import Viewer
 from mulin.core.language import in_english, short_day
 from mulin.core.pdf_response import as_pdf
@@ -26,20 +27,20 @@ from mulin.core.refusals import need
 from mulin.engines import typeset
 from mulin.engines.typeset import Column
 
-NEW, MOST_NEW, MOST_ROWS, RINGING = timedelta(days=60), 8, 2000, "打电话提醒归还"
+NEW, MOST_NEW, MOST_ROWS = timedelta(days=60), 8, 2000
 
 
 def _frame(station: Station) -> dict[str, Any]:
     return {"community": str(station), "phone": stations.phone(station), "english": in_english()}
 
 
-def _list(station: Station, file: str, now: datetime, **said: Any) -> HttpResponse:
+def _list(station: Station, file: str, now: datetime, discloses: Disclosure, **said: Any) -> HttpResponse:
     piece = typeset.ListSheet(day=local_day(now), **_frame(station), **said)
-    return as_pdf("list", piece, file=file, place_path=station.place_path)
+    return as_pdf("list", piece, file=file, place_path=station.place_path, discloses=discloses)
 
 
 def late(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
-    """One row for each borrower. Only a worker's list has the telephones, and each look at one is written down."""
+    """One row for each borrower. Only a worker's list has the telephones."""
     rows = gate.visible(Loan.objects.filter(loans.late(local_day(now)), station=station), viewer, "desk")
     by_person: dict[Person, list[Loan]] = {}
     for loan in rows.select_related("item", "person").order_by("due_on", "pk")[:MOST_ROWS]:
@@ -62,11 +63,22 @@ def late(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
     heads = ((_("谁"), 5), (_("电话"), 6), (_("借的什么"), 9), (_("该还的日子"), 4), (_("怎么说"), 4))
     intro = [_("只是提醒，不罚款。借了什么只对本人说；这张纸用完请销毁。")]
     intro += [] if rings else [_("电话号码只印在社工打印的名单上。")]
-    with look(subjects=[one.uuid for one in by_person if rings], field="phone", purpose=RINGING, by=viewer, now=now):
-        columns = [Column(*head) for head in heads]
-        return _list(
-            station, "late", now, title=_("该还没还"), columns=columns, rows=table, intro=intro, row_mm=12, lying=True
-        )
+    discloses = Disclosure(
+        [one.uuid for one in by_person], "phone" if rings else "loans", gettext_noop("打电话提醒归还")
+    )
+    columns = [Column(*head) for head in heads]
+    return _list(
+        station,
+        "late",
+        now,
+        discloses,
+        title=_("该还没还"),
+        columns=columns,
+        rows=table,
+        intro=intro,
+        row_mm=12,
+        lying=True,
+    )
 
 
 def _step(loan: Loan, times: int) -> typeset.Step:
@@ -98,7 +110,8 @@ def slip(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
         printed=local_day(now),
         english=in_english(),
     )
-    return as_pdf("large_print", piece, file="borrowed", place_path=path)
+    discloses = Disclosure([person.uuid], "loans", gettext_noop("打印借书条"))
+    return as_pdf("large_print", piece, file="borrowed", place_path=path, discloses=discloses)
 
 
 def labels(copies: Sequence[Copy], station: Station) -> HttpResponse:
@@ -108,12 +121,17 @@ def labels(copies: Sequence[Copy], station: Station) -> HttpResponse:
         typeset.Label(title=copy.item.title[:40], owner=str(station), code=copy.barcode, spine=copy.item.call_number)
         for copy in copies
     ]
-    return as_pdf("label", pieces, file="labels")
+    return as_pdf("label", pieces, file="labels", discloses=NOBODY)
 
 
 def box_label(box: Box, station: Station) -> HttpResponse:
     """For two sides of a box."""
-    return as_pdf("label", [typeset.Label(title=_("书箱"), owner=str(station), code=box.barcode)] * 2, file="box")
+    return as_pdf(
+        "label",
+        [typeset.Label(title=_("书箱"), owner=str(station), code=box.barcode)] * 2,
+        file="box",
+        discloses=NOBODY,
+    )
 
 
 def new_books(station: Station, address: str, now: datetime) -> HttpResponse:
@@ -134,7 +152,7 @@ def new_books(station: Station, address: str, now: datetime) -> HttpResponse:
         points=20,
         **_frame(station),
     )
-    return as_pdf("large_print", piece, file="new-books", place_path=station.place_path)
+    return as_pdf("large_print", piece, file="new-books", place_path=station.place_path, discloses=NOBODY)
 
 
 def missing(stocktake: Stocktake, now: datetime) -> HttpResponse:
@@ -142,4 +160,4 @@ def missing(stocktake: Stocktake, now: datetime) -> HttpResponse:
     rows = [(one.item.call_number, one.item.title, one.barcode, "") for one in stock.missing(stocktake)[:MOST_ROWS]]
     need(rows, _("都找到了。"))
     columns = [Column(_("索书号"), 3), Column(_("名称"), 7), Column(_("条码"), 3), Column(_("找到了"), 2)]
-    return _list(stocktake.station, "missing", now, title=_("盘点还没扫到的"), columns=columns, rows=rows)
+    return _list(stocktake.station, "missing", now, NOBODY, title=_("盘点还没扫到的"), columns=columns, rows=rows)

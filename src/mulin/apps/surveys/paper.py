@@ -12,10 +12,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.models import Counting, Invitation, Survey
 from mulin.apps.surveys.queries import results
+from mulin.apps.surveys.queries.frame import households_in
 from mulin.apps.surveys.queries.surveys import code_of, questions
 from mulin.apps.surveys.rules import agreeing, spending
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
+from mulin.core.exports import NOBODY
 from mulin.core.language import in_english
 from mulin.core.pdf_response import as_pdf
 from mulin.core.places.models import Place
@@ -149,6 +151,7 @@ def forms_pdf(
         pieces,
         file=f"{survey.thread.number}-forms",
         place_path=survey.thread.place_path,
+        discloses=households_in(Invitation.objects.filter(pk__in=[row.pk for row in rows])),
     )
 
 
@@ -184,4 +187,6 @@ def results_pdf(request: HttpRequest, survey: Survey, *, today: date) -> HttpRes
         number=survey.thread.number,
         english=in_english(),
     )
-    return as_pdf("poster", piece, file=f"{survey.thread.number}-results", place_path=survey.thread.place_path)
+    return as_pdf(
+        "poster", piece, file=f"{survey.thread.number}-results", place_path=survey.thread.place_path, discloses=NOBODY
+    )

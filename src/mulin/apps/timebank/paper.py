@@ -9,10 +9,12 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.timebank.models import Help, Holder, Proof
 from mulin.apps.timebank.queries.statement import statement_of
 from mulin.apps.timebank.rules.sentences import spoken
+from mulin.core.exports import Disclosure
 from mulin.core.language import in_english
 from mulin.core.pdf_response import as_pdf
 from mulin.core.places.queries import community_of, duty_phone, street
@@ -52,7 +54,8 @@ def card(request: HttpRequest, holder: Holder) -> HttpResponse:
         title=_("爱心储蓄卡"),
         english=in_english(),
     )
-    return as_pdf("card", piece, file=f"card-{holder.number}", place_path=holder.place_path)
+    discloses = Disclosure([holder.person.uuid], "name", gettext_noop("打印爱心储蓄卡"))
+    return as_pdf("card", piece, file=f"card-{holder.number}", place_path=holder.place_path, discloses=discloses)
 
 
 def statement(holder: Holder, *, now: datetime) -> HttpResponse:
@@ -70,7 +73,10 @@ def statement(holder: Holder, *, now: datetime) -> HttpResponse:
         parts += [typeset.Heading(_("最近的几笔")), typeset.Steps(lines)]
     parts.append(typeset.Paragraph(_("哪一笔不对，打电话告诉我们，当天替您查。")))
     piece = typeset.LargePrint(title=_("爱心储蓄卡"), blocks=parts, printed=local_day(now), **frame(holder.place_path))
-    return as_pdf("large_print", piece, file=f"hours-{holder.number}", place_path=holder.place_path)
+    discloses = Disclosure([holder.person.uuid], "hours", gettext_noop("打印给本人"))
+    return as_pdf(
+        "large_print", piece, file=f"hours-{holder.number}", place_path=holder.place_path, discloses=discloses
+    )
 
 
 def slip(request: HttpRequest, row: Help) -> HttpResponse:
@@ -104,7 +110,8 @@ def slip(request: HttpRequest, row: Help) -> HttpResponse:
         code=str(row.uuid)[:8].upper(),
         **frame(row.place_path),
     )
-    return as_pdf("form", piece, file=f"slip-{row.uuid}", place_path=row.place_path)
+    discloses = Disclosure([one.uuid for one in (row.helper, row.served) if one], "name", gettext_noop("打印帮忙条"))
+    return as_pdf("form", piece, file=f"slip-{row.uuid}", place_path=row.place_path, discloses=discloses)
 
 
 def proof(request: HttpRequest, row: Proof) -> HttpResponse:
@@ -128,4 +135,5 @@ def proof(request: HttpRequest, row: Proof) -> HttpResponse:
         scan=_("扫一扫，对一对"),
         **frame(row.place_path),
     )
-    return as_pdf("record", piece, file=f"hours-{row.number}", place_path=row.place_path)
+    discloses = Disclosure([row.person.uuid], "hours", gettext_noop("打印证明"))
+    return as_pdf("record", piece, file=f"hours-{row.number}", place_path=row.place_path, discloses=discloses)

@@ -8,15 +8,17 @@ from datetime import date
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext as _
-from django.utils.translation import pgettext
+from django.utils.translation import gettext_noop, pgettext
 
 from mulin.apps.timebank.models import Clearing
 from mulin.apps.timebank.paper import day_text, frame, short
 from mulin.apps.timebank.queries import between, served
 from mulin.apps.timebank.queries.sealed import sealed
 from mulin.apps.timebank.rules.sentences import spoken
+from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.groups.models import Group
 from mulin.core.pdf_response import as_pdf
+from mulin.core.people.models import Person
 from mulin.core.places.queries import communities, street
 from mulin.core.records.days import local_day
 from mulin.engines import typeset
@@ -68,10 +70,10 @@ def year(request: HttpRequest, number: int, *, today: date) -> HttpResponse:
         day_code=end.code if end else "",
         **frame(_street()),
     )
-    return as_pdf("poster", piece, file=f"hours-{number}")
+    return as_pdf("poster", piece, file=f"hours-{number}", discloses=NOBODY)
 
 
-def team(row: Group, names: Sequence[str], *, today: date) -> HttpResponse:
+def team(row: Group, people: Sequence[Person], *, today: date) -> HttpResponse:
     """A sheet to write on during a round: who helped, whom, from when to when, and the other side's name."""
     piece = typeset.ListSheet(
         title=_("%(team)s：帮忙登记") % {"team": row.title},
@@ -82,13 +84,14 @@ def team(row: Group, names: Sequence[str], *, today: date) -> HttpResponse:
             typeset.Column(_("帮谁、帮什么"), 5),
             typeset.Column(_("被帮的人签名"), 4),
         ],
-        rows=[(name, "", "", "") for name in names],
+        rows=[(person.name, "", "", "") for person in people],
         intro=[_("只有事先约好的才能记时间。填好交到社区窗口，由没有参加的同事批准。")],
-        blank_rows=max(2, LINES - len(names)),
+        blank_rows=max(2, LINES - len(people)),
         row_mm=WRITE_MM,
         **frame(row.place.path),
     )
-    return as_pdf("list", piece, file="team", place_path=row.place.path)
+    discloses = Disclosure([person.uuid for person in people], "name", gettext_noop("打印义工队的登记表"))
+    return as_pdf("list", piece, file="team", place_path=row.place.path, discloses=discloses)
 
 
 def clearing(row: Clearing) -> HttpResponse:
@@ -114,4 +117,4 @@ def clearing(row: Clearing) -> HttpResponse:
         proof=_("由账本里批准过的帮忙算出，到 %(day)s 为止。") % {"day": short(row.drawn_at)},
         **frame(_street()),
     )
-    return as_pdf("record", piece, file="between")
+    return as_pdf("record", piece, file="between", discloses=NOBODY)

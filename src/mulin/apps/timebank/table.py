@@ -3,29 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import datetime
 
 from django.db.models import QuerySet
-from django.utils.translation import gettext_noop
 
 from mulin.apps.timebank.models import Account, Application, Help, Holder
 from mulin.apps.timebank.queries import served
-from mulin.core.access.actions import look
-from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.queries import community_title
 from mulin.core.records.days import local_day
 
-PURPOSE = gettext_noop("爱心储蓄卡")
 STATUS = {"open": "在用", "frozen": "暂停了", "closed": "注销了"}
 
 
-def card_table(rows: QuerySet[Holder], *, by: Viewer, now: datetime) -> Iterator[tuple[object, ...]]:
-    """Every card with what is saved on it; that it was looked at is written down for each."""
+def card_table(rows: QuerySet[Holder]) -> Iterator[tuple[object, ...]]:
+    """Every card with what is saved on it."""
     yield "卡号", "姓名", "社区", "存着几分钟", "在不在用", "哪天开的"
     found = list(rows.select_related("person"))
-    with look(subjects=[row.person.uuid for row in found], field="hours", purpose=PURPOSE, by=by, now=now):
-        saved = {row.pk: row for row in Account.objects.filter(pk__in=rows.values("account"))}
+    saved = {row.pk: row for row in Account.objects.filter(pk__in=rows.values("account"))}
     for row in found:
         account, opened = saved[row.account], local_day(row.opened_at)
         state = STATUS.get(account.status, account.status)

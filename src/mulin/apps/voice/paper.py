@@ -6,20 +6,23 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
+from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext as _
-from django.utils.translation import pgettext
+from django.utils.translation import gettext_noop, pgettext
 
 from mulin.apps.voice.actions.own import WITH_WORDS, Own
 from mulin.apps.voice.actions.slips import Slip
 from mulin.apps.voice.forms.fields import UNIT_READS
-from mulin.apps.voice.models import Commitment, Matter, Sheet
+from mulin.apps.voice.models import Commitment, Matter, Sheet, Voice
+from mulin.apps.voice.queries.disclosures import disclosed_by
 from mulin.apps.voice.queries.from_speakers import FromSpeakers
 from mulin.apps.voice.queries.matters import MatterPage
 from mulin.apps.voice.queries.sheets import door_of, subjects
+from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.language import in_english, short_day
-from mulin.core.pdf_response import local_sheet, look_of
+from mulin.core.pdf_response import as_pdf
 from mulin.core.places.models import Place
 from mulin.core.places.queries import communities, community_path, duty_phone, street
 from mulin.core.records.days import local_day
@@ -110,17 +113,9 @@ def printed(request: HttpRequest, sheet: Sheet) -> typeset.Form:
     return typeset.Form(**made, **frame(sheet.place), link=link, code=sheet.code)
 
 
-def as_pdf(sheet: typeset.Sheet, name: str) -> HttpResponse:
-    """A printed sheet as the answer to a request; never kept by the browser."""
-    response = HttpResponse(sheet.pdf, content_type="application/pdf")
-    response["Content-Disposition"] = f'inline; filename="{name}.pdf"'
-    response["Cache-Control"] = "no-store"
-    return response
-
-
-def no_font(reason: typeset.NoFont) -> HttpResponse:
-    """The machine cannot make PDF; the page to print remains."""
-    return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")
+def named_on_slips(slips: Sequence[Slip]) -> Disclosure:
+    """Whom a print run of slips names, as a PDF or as a page."""
+    return disclosed_by([slip.voice for slip in slips], gettext_noop("打印民声回执"), field="address")
 
 
 def slip_link(request: HttpRequest, number: str) -> str:
@@ -154,17 +149,14 @@ def slips_pdf(request: HttpRequest, slips: Sequence[Slip], paper: str) -> HttpRe
             )
         )
     homes = {community_path(slip.voice.place_path) for slip in slips}
-    try:
-        look = look_of(homes.pop()) if len(homes) == 1 else None
-        return as_pdf(typeset.sheet("slip", pieces, look=look), "slips")
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    path = homes.pop() if len(homes) == 1 else ""
+    return as_pdf("slip", pieces, file="slips", place_path=path, discloses=named_on_slips(slips))
 
 
 def sheets_pdf(request: HttpRequest, sheets: Sequence[Sheet]) -> HttpResponse:
     """One print run of forms, each with its own code."""
     pieces = [printed(request, sheet) for sheet in sheets]
-    return as_pdf(local_sheet("form", pieces, sheets[0].place.path), "forms")
+    return as_pdf("form", pieces, file="forms", place_path=sheets[0].place.path, discloses=NOBODY)
 
 
 def large_pdf(page: MatterPage, *, today: date) -> HttpResponse:
@@ -200,10 +192,9 @@ def large_pdf(page: MatterPage, *, today: date) -> HttpResponse:
         number=matter.thread.number,
         english=in_english(),
     )
-    try:
-        return as_pdf(local_sheet("large_print", piece, matter.place_path), f"{matter.thread.number}-large")
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    return as_pdf(
+        "large_print", piece, file=f"{matter.thread.number}-large", place_path=matter.place_path, discloses=NOBODY
+    )
 
 
 def carried_pdf(matter: Matter, told: FromSpeakers, owed: Sequence[Commitment], *, today: date) -> HttpResponse:
@@ -232,7 +223,8 @@ def carried_pdf(matter: Matter, told: FromSpeakers, owed: Sequence[Commitment], 
         number=matter.thread.number,
         english=in_english(),
     )
-    try:
-        return as_pdf(local_sheet("large_print", piece, matter.place_path), f"{matter.thread.number}-carry")
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    quoted = Q(thread__number__in=[*told.located, *(one.number for one in told.added if one.text)])
+    discloses = disclosed_by(Voice.objects.filter(quoted), gettext_noop("打印上门办事的单子"), field="words")
+    return as_pdf(
+        "large_print", piece, file=f"{matter.thread.number}-carry", place_path=matter.place_path, discloses=discloses
+    )

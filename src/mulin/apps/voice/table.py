@@ -56,7 +56,7 @@ def promise_table(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
 def waiting_table(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
     """Voices that wait, each on a line of its own. By their number they are known when the list comes in again."""
     yield "台账号", "时限", "什么时候说的", "社区", "在哪里", "说了什么", "来路"
-    for row in rows.iterator(chunk_size=500):
+    for row in rows.defer(None).iterator(chunk_size=500):
         where = community_title(row.place_path), row.where or row.place.title
         yield row.thread.number, row.due_at, row.heard_at, *where, row.words.text, row.get_channel_display()
 

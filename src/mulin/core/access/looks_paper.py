@@ -7,9 +7,11 @@ from itertools import groupby
 
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.core.access.models import Look
 from mulin.core.access.naming import fields, names_for_her
+from mulin.core.exports import Disclosure
 from mulin.core.language import in_english
 from mulin.core.pdf_response import as_pdf
 from mulin.core.people.models import Person
@@ -48,4 +50,5 @@ def sheet(person: Person, *, now: datetime) -> HttpResponse:
         printed=local_day(now),
         english=in_english(),
     )
-    return as_pdf("large_print", piece, file="looks", place_path=person.place_path)
+    discloses = Disclosure([person.uuid], "looks", gettext_noop("打印给本人"))
+    return as_pdf("large_print", piece, file="looks", place_path=person.place_path, discloses=discloses)

@@ -8,6 +8,7 @@ from django.utils.translation import pgettext
 
 from mulin.core.access import tokens
 from mulin.core.access.models import Card
+from mulin.core.exports import Disclosure
 from mulin.core.language import in_english
 from mulin.core.pdf_response import as_pdf, in_large, not_printed
 from mulin.core.places.queries import community_of, duty_phone, street
@@ -59,9 +60,9 @@ def letter_piece(card: Card, pin: str) -> typeset.Letter:
     )
 
 
-def pdf(name: str, kind: Name, piece: typeset.Piece, place_path: str) -> HttpResponse:
+def pdf(name: str, kind: Name, piece: typeset.Piece, place_path: str, *, discloses: Disclosure) -> HttpResponse:
     """Print one sheet; where that cannot be done, say why: the page to print remains."""
     try:
-        return as_pdf(kind, piece, file=name, place_path=place_path)
+        return as_pdf(kind, piece, file=name, place_path=place_path, discloses=discloses)
     except typeset.BadSheet as reason:
         return not_printed(reason)

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from uuid import UUID
+
 from django.db.models import Q, QuerySet
 
 from mulin.core import gate
 from mulin.core.access.models import ApiKey, Card, Login, Look, RoleGrant
+from mulin.core.access.naming import uuids_of
 from mulin.core.gate import Viewer
+from mulin.core.typed import as_uuid
 
 
 class LoginPolicy:
@@ -29,6 +33,11 @@ class LoginPolicy:
         return viewer.can("access.manage", row.home) or (verb == "read" and viewer.ref == f"login:{row.uuid}")
 
 
+def own_subjects(viewer: Viewer) -> list[UUID]:
+    """The uuids under which the access log knows the viewer: as a resident, and as the holder of her login."""
+    return [*filter(None, [as_uuid(viewer.person)]), *uuids_of([viewer.ref], "login:")]
+
+
 class LookPolicy:
     """Who looked: readable by the person concerned, and by a steward of the whole street."""
 
@@ -36,11 +45,11 @@ class LookPolicy:
         """Rows for any purpose."""
         if _whole(viewer):
             return rows
-        return rows.filter(subject=viewer.person) if viewer.person else rows.none()
+        return rows.filter(subject__in=own_subjects(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Look) -> bool:
         """Only ever read."""
-        return verb == "read" and (str(row.subject) == viewer.person or _whole(viewer))
+        return verb == "read" and (row.subject in own_subjects(viewer) or _whole(viewer))
 
 
 class ApiKeyPolicy:

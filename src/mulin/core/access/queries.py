@@ -11,6 +11,7 @@ from mulin import canon
 from mulin.core import gate
 from mulin.core.access import tokens
 from mulin.core.access.models import ApiKey, Card, Login, Look, OneTimeLink, RoleGrant
+from mulin.core.access.policies import own_subjects
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Kind, Membership, Office
 from mulin.core.people.models import Person
@@ -104,4 +105,4 @@ def cards_of(person: Person) -> QuerySet[Card]:
 def looks_at(viewer: Viewer) -> QuerySet[Look]:
     """Who looked at the viewer's own fields, the latest first."""
     rows = gate.visible(Look.objects.all(), viewer, "list")
-    return rows.filter(subject=viewer.person).order_by("-pk") if viewer.person else rows.none()
+    return rows.filter(subject__in=own_subjects(viewer)).order_by("-pk")

@@ -11,6 +11,7 @@ from django.http import HttpResponse
 from django.utils.translation import gettext as _
 
 from mulin.core.access.paper import sender
+from mulin.core.exports import Disclosure, as_download
 from mulin.core.language import in_english
 from mulin.core.pdf_response import in_large
 from mulin.core.people.actions.rights import FIELDS, Wrong
@@ -108,7 +109,7 @@ def _done(row: DataRequest, result: Sequence[Result]) -> Iterator[str]:
         yield _("备份里的那一份过几个星期到期清掉；万一要用旧备份恢复，会照这份申请再删一遍。")
 
 
-def as_file(person: Person, parts: Sequence[Part], *, now: datetime) -> HttpResponse:
+def as_file(person: Person, parts: Sequence[Part], *, now: datetime, discloses: Disclosure) -> HttpResponse:
     """The copy for another program: JSON, every row with the day, what it is, what it says and where it lies."""
     told = {
         "person": str(person.uuid),
@@ -133,6 +134,6 @@ def as_file(person: Person, parts: Sequence[Part], *, now: datetime) -> HttpResp
     }
     text = json.dumps(told, ensure_ascii=False, indent=1)
     response = HttpResponse(text, content_type="application/json; charset=utf-8")
-    response["Content-Disposition"] = 'attachment; filename="my-data.json"'
+    as_download(response, "my-data.json", discloses=discloses)
     response["Cache-Control"] = "no-store"
     return response

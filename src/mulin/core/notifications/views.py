@@ -11,11 +11,13 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
 from mulin.core.access import qr
 from mulin.core.access.actions import look
+from mulin.core.exports import Disclosure
 from mulin.core.language import in_english
 from mulin.core.notifications import actions, following, linking, ports, queries
 from mulin.core.notifications.forms import WishForm
@@ -42,8 +44,11 @@ def waiting(request: Request) -> HttpResponse:
     way = request.GET.get("way", "")
     way = way if way in actions.LISTED else ""
     rows = queries.waiting(request.viewer, way)
-    if file := saved(request, "告诉他们进展", lambda: waiting_table(rows, by=request.viewer, now=timezone.now())):
-        return file
+    if "save" in request.GET:
+        found = queries.lines(list(rows), request.viewer)
+        discloses = Disclosure([line.contact.subject for line in found], "door", gettext_noop("告诉他们进展"))
+        if file := saved(request, "告诉他们进展", lambda: waiting_table(found), discloses=discloses):
+            return file
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     context = {
         "page": shown,
@@ -83,9 +88,8 @@ def waiting_pdf(request: Request) -> HttpResponse:
         row_mm=12,
         english=in_english(),
     )
-    subjects = [line.contact.subject for line in lines]
-    with look(subjects=subjects, field="door", purpose="上门说一声", by=viewer, now=timezone.now()):
-        return as_pdf("list", sheet, file="doors", place_path=path)
+    discloses = Disclosure([line.contact.subject for line in lines], "door", gettext_noop("上门说一声"))
+    return as_pdf("list", sheet, file="doors", place_path=path, discloses=discloses)
 
 
 @page(verb="people.edit", get=False, post=True)

@@ -12,8 +12,10 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.core import gate
+from mulin.core.exports import Disclosure, uuids_in
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people import actions, consent, queries, which
@@ -53,7 +55,8 @@ def people(request: Request) -> HttpResponse:
     """Search by name or door; telephone numbers are masked."""
     viewer, words = request.viewer, request.GET.get("q", "")[:120]
     found = queries.search(words, viewer=viewer)
-    if file := saved(request, "居民名单", lambda: people_table(found)):
+    discloses = Disclosure(uuids_in(found, "uuid"), "resident", gettext_noop("导出居民名单"))
+    if file := saved(request, "居民名单", lambda: people_table(found), discloses=discloses):
         return file
     page = Paginator(found, ROWS).get_page(request.GET.get("page"))
     names = {place.path: place.title for place in communities()}

@@ -14,6 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places import actions, geometry, queries
@@ -40,7 +41,7 @@ def places(request: Request) -> HttpResponse:
     own = Place.objects.filter(viewer.scope("places.edit", "path"))
     top = own.filter(kind__in=(Kind.STREET, *queries.COMMUNITIES)).order_by("path")
     rows = queries.search(words, viewer=viewer).filter(viewer.scope("places.edit", "path")) if words.strip() else top
-    if file := saved(request, "地方名单", lambda: place_table(rows)):
+    if file := saved(request, "地方名单", lambda: place_table(rows), discloses=NOBODY):
         return file
     context = {"page": Paginator(rows, ROWS).get_page(request.GET.get("page")), "words": words}
     return render(request, "places/list.html", context)
@@ -60,7 +61,9 @@ def place(request: Request, uuid: UUID) -> HttpResponse:
             theirs = row
             rebase(form, actions.place_version(row))
     below = Place.objects.filter(path__startswith=row.path).exclude(pk=row.pk).order_by("path")
-    if file := saved(request, row.name, lambda: place_table(gate.visible(below, request.viewer, "export"))):
+    if file := saved(
+        request, row.name, lambda: place_table(gate.visible(below, request.viewer, "export")), discloses=NOBODY
+    ):
         return file
     return _show(request, row, form=form, theirs=theirs)
 

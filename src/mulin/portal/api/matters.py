@@ -21,6 +21,7 @@ from mulin.apps.voice.queries.matters import STATES, Filters, matters
 from mulin.apps.voice.queries.timeline import story
 from mulin.core import gate
 from mulin.core.csv_export import csv_lines
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.gate import PASSER_BY
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day
@@ -136,5 +137,5 @@ def matter_table(request: Request) -> HttpResponse:
         chunks = _table(etag)
     response = StreamingHttpResponse(chunks, content_type="text/csv; charset=utf-8", headers={"ETag": etag})
     response["Content-Length"] = sum(map(len, chunks))
-    response["Content-Disposition"] = f'attachment; filename="matters-{local_day(now)}.csv"'
+    as_download(response, f"matters-{local_day(now)}.csv", discloses=NOBODY)
     return opened(cast("HttpResponse", response))

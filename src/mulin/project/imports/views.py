@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.csv_export import as_csv
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.pages import Request, opens, page
 from mulin.core.submit import status
 from mulin.project.imports import hints, returned, staging
@@ -119,8 +120,7 @@ def books(request: Request) -> HttpResponse:
 
 def _template(kind: Kind) -> HttpResponse:
     response = HttpResponse(as_csv([hints.heads(kind)]), content_type="text/csv; charset=utf-8")
-    response["Content-Disposition"] = f'attachment; filename="{kind.code}.csv"'
-    return response
+    return as_download(response, f"{kind.code}.csv", discloses=NOBODY)
 
 
 @page(verb="people.edit", or_verb=STEWARD)
@@ -186,8 +186,8 @@ def left_out(request: Request, uuid: UUID) -> HttpResponse:
     sheet = returned.without_reasons(read(data, sheet=upload.sheet, longest=kind.longest))
     file = returned.build(data, sheet, problems, more=_asked(kind, problems))
     response = HttpResponse(file.data, content_type=file.kind)
-    response["Content-Disposition"] = f'attachment; filename="left-out.{file.ending}"'
-    return response
+    # These are rows of her own upload that were not stored: Mulin holds nothing on the people in them.
+    return as_download(response, f"left-out.{file.ending}", discloses=NOBODY)
 
 
 @page(signed_in=True, get=False, post=True)

@@ -25,6 +25,7 @@ from mulin.apps.care.table import ask_table, contact_table
 from mulin.core import gate
 from mulin.core.access.actions.looks import look
 from mulin.core.access.naming import names
+from mulin.core.exports import NOBODY, Disclosure, uuids_in
 from mulin.core.pages import Request, page
 from mulin.core.people import which
 from mulin.core.people.models import Person
@@ -57,7 +58,7 @@ def contacts(request: Request) -> HttpResponse:
                 return redirect("care:contacts")
     rows = Contact.objects.filter(viewer.scope(VERB), ends_on=None).select_related("place", "photo")
     rows = rows.order_by("place_path", "role", "pk")
-    if file := saved(request, "有事找谁", lambda: contact_table(rows)):
+    if file := saved(request, "有事找谁", lambda: contact_table(rows), discloses=NOBODY):
         return file
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     return render(request, "care/contacts.html", {"form": form, "page": shown}, status=status(request))
@@ -87,9 +88,11 @@ def asks(request: Request) -> HttpResponse:
             actions.answered(asked=row, by=viewer, now=now)
             messages.success(request, _("记下了：联系过了。"))
         return redirect("care:asks")
-    if file := saved(request, "等回音的", lambda: ask_table(queries.open_asks(viewer))):
+    waiting = queries.open_asks(viewer)
+    discloses = Disclosure(uuids_in(waiting, "person__uuid"), "address", gettext_noop("导出等回音的名单"))
+    if file := saved(request, "等回音的", lambda: ask_table(waiting), discloses=discloses):
         return file
-    shown = Paginator(queries.open_asks(viewer), ROWS).get_page(request.GET.get("page"))
+    shown = Paginator(waiting, ROWS).get_page(request.GET.get("page"))
     rows: list[Ask] = list(shown)
     people = [row.person.uuid for row in rows]
     with look(subjects=people, field="phone", purpose=gettext_noop("回电话"), by=viewer, now=now):

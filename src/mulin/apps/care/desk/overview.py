@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import datetime
 from typing import Any
 
 from django.contrib import messages
@@ -16,13 +15,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.care.actions import pairing, visits, whole_street
-from mulin.apps.care.models import Helper, Run, Visit
+from mulin.apps.care.models import Helper, Pair, Run, Visit
 from mulin.apps.care.queries import near, pairs, week
 from mulin.apps.care.queries.due import why
 from mulin.apps.care.queries.proposals import subjects, told
 from mulin.apps.care.table import helper_table, home_table, visit_table
 from mulin.core import gate
 from mulin.core.access.actions.looks import look
+from mulin.core.exports import Disclosure, uuids_in
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import community_title, places_for
 from mulin.core.records.days import local_day
@@ -43,16 +43,22 @@ LISTS = {
 PURPOSE = gettext_noop("安排结对和走访")
 
 
-def _file(request: Request, found: QuerySet[Any], now: datetime) -> HttpResponse | None:
+def _file(request: Request, found: QuerySet[Any]) -> HttpResponse | None:
     """The households of the list, everybody who helps, or every visit, as a table."""
     viewer = request.viewer
     if request.GET.get("list") == "helpers":
         helpers = Helper.objects.filter(left_at=None, person__left_on=None).order_by("person__place_path", "pk")
-        return saved(request, "帮扶人名单", lambda: helper_table(gate.visible(helpers, viewer, "export")))
+        helpers = gate.visible(helpers, viewer, "export")
+        discloses = Disclosure(uuids_in(helpers, "person__uuid"), "care", gettext_noop("导出帮扶人名单"))
+        return saved(request, "帮扶人名单", lambda: helper_table(helpers), discloses=discloses)
     if request.GET.get("list") == "visits":
         visits_made = gate.visible(Visit.objects.all(), viewer, "export")
-        return saved(request, "走访记录", lambda: visit_table(visits_made, purpose=PURPOSE, by=viewer, now=now))
-    return saved(request, "帮扶登记表", lambda: home_table(found, purpose=PURPOSE, by=viewer, now=now))
+        people = uuids_in(visits_made, "pair__person__uuid", "pair__helper__person__uuid")
+        discloses = Disclosure(people, "care", gettext_noop("导出走访记录"))
+        return saved(request, "走访记录", lambda: visit_table(visits_made), discloses=discloses)
+    columns = ("person__uuid", "helper__person__uuid") if found.model is Pair else ("person__uuid",)
+    discloses = Disclosure(uuids_in(found, *columns), "care", gettext_noop("导出帮扶登记表"))
+    return saved(request, "帮扶登记表", lambda: home_table(found), discloses=discloses)
 
 
 @page(verb=pairs.VERB)
@@ -64,7 +70,7 @@ def desk(request: Request) -> HttpResponse:
     which = request.GET.get("show", "")
     which = which if which in LISTS else pairs.LATE if counts.late else pairs.SOON
     found: QuerySet[Any] = pairs.alone(viewer) if which == pairs.ALONE else pairs.listed(viewer, which, today)
-    if file := _file(request, found, now):
+    if file := _file(request, found):
         return file
     shown = Paginator(found, ROWS).get_page(request.GET.get("page"))
     rows = list(shown)

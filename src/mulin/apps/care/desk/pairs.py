@@ -77,9 +77,8 @@ def act(request: Request, uuid: UUID) -> HttpResponse:
 @page(verb=VERB)
 def letters(request: Request, uuid: UUID) -> HttpResponse:
     """A letter to each side."""
-    viewer, now, row = request.viewer, timezone.now(), _get(request, uuid)
-    with look(subjects=[row.person.uuid, row.helper.person.uuid], field="care", purpose=PURPOSE, by=viewer, now=now):
-        return paper.letters([row], needs_of([row.person_id]), today=local_day(now))
+    now, row = timezone.now(), _get(request, uuid)
+    return paper.letters([row], needs_of([row.person_id]), today=local_day(now))
 
 
 @page(verb=VERB)

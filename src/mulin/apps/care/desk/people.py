@@ -134,6 +134,5 @@ def manages(request: Request, uuid: UUID) -> HttpResponse:
 @page(verb=VERB)
 def door(request: Request, uuid: UUID) -> HttpResponse:
     """The card behind her door."""
-    (viewer, row), now = _get(request, uuid), timezone.now()
-    with look(subjects=[row.uuid], field="care", purpose=PURPOSE, by=viewer, now=now):
-        return paper.door(request, row, nearest(row.place_path), helpers_of(row), today=local_day(now))
+    (_viewer, row), now = _get(request, uuid), timezone.now()
+    return paper.door(request, row, nearest(row.place_path), helpers_of(row), today=local_day(now))

@@ -71,10 +71,8 @@ def every_letter(request: Request) -> HttpResponse:
     if not rows:
         messages.warning(request, _("现在没有在问的。"))
         return redirect("care:answers")
-    people = [person.uuid for row in rows for person in (row.person, row.helper.person)]
-    with look(subjects=people, field="care", purpose=PURPOSE, by=viewer, now=now):
-        known = pairs.needs_of(row.person_id for row in rows)
-        return paper.letters(rows, known, today=local_day(now))
+    known = pairs.needs_of(row.person_id for row in rows)
+    return paper.letters(rows, known, today=local_day(now))
 
 
 @page(verb=VERB, post=True)
@@ -127,8 +125,7 @@ def every_slip(request: Request) -> HttpResponse:
     if not found:
         messages.warning(request, _("现在没有约好的走访。"))
         return redirect("care:week")
-    with look(subjects=[row.person.uuid for row in found], field="care", purpose=PURPOSE, by=viewer, now=now):
-        return paper.slips(request, found)
+    return paper.slips(request, found)
 
 
 @page(verb=VERB, post=True)

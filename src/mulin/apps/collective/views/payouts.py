@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from functools import partial
 
 from django.http import Http404, HttpResponse
@@ -18,7 +16,7 @@ from mulin.apps.collective.policies import VERB
 from mulin.apps.collective.views.contracts import taken_up
 from mulin.apps.collective.views.steps import Step, serve
 from mulin.core import gate
-from mulin.core.access.actions import look
+from mulin.core.exports import Disclosure
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
 from mulin.core.saving import saved
@@ -31,17 +29,14 @@ def _payout(request: Request, number: str) -> Payout:
     return gate.get(rows, request.viewer, "read", thread__number=number)
 
 
-@contextmanager
-def _everybodys(request: Request, row: Payout) -> Iterator[list[Portion]]:
-    """All portions, for the keeper; each member can read that she looked."""
+def _all_portions(request: Request, row: Payout) -> tuple[list[Portion], Disclosure]:
+    """All portions, for the keeper, and whom an export of them names."""
     gate.need(request.viewer, "keep", row)
     found = gate.visible(row.portions.select_related("stake__person__place"), request.viewer, "export")
     if not (portions := list(found.order_by("stake__person__place_path", "stake"))):
         raise Http404
     people = [one.stake.person.uuid for one in portions if one.stake.person]
-    purpose = gettext_noop("发放集体收益")
-    with look(subjects=people, field="portion", purpose=purpose, by=request.viewer, now=timezone.now()):
-        yield portions
+    return portions, Disclosure(people, "portion", gettext_noop("发放集体收益"))
 
 
 @page(everybody=True, post=True)
@@ -49,10 +44,10 @@ def payout(request: Request, number: str) -> HttpResponse:
     """The plan, and once it is decided the proof that the portions add up."""
     row, by = _payout(request, number), request.viewer
     if "save" in request.GET:
-        with _everybodys(request, row) as portions:
-            if file := saved(request, row.title, partial(paper.for_the_bank, row, portions)):
-                return file
-            raise Http404
+        portions, discloses = _all_portions(request, row)
+        if file := saved(request, row.title, partial(paper.for_the_bank, row, portions), discloses=discloses):
+            return file
+        raise Http404
     hers = row.portions.filter(stake__person__uuid=by.person).select_related("stake") if by.person else None
     keeps = gate.may(by, "keep", row)
     context = {
@@ -79,6 +74,6 @@ def payout(request: Request, number: str) -> HttpResponse:
 def sheet(request: Request, number: str) -> HttpResponse:
     """The slips on which members sign for their money."""
     row = _payout(request, number)
-    with _everybodys(request, row) as portions:
-        made = paper.to_sign(row, portions, timezone.localdate())
-    return as_pdf("record", made, file=number, place_path=row.books.place_path)
+    portions, discloses = _all_portions(request, row)
+    made = paper.to_sign(row, portions, timezone.localdate())
+    return as_pdf("record", made, file=number, place_path=row.books.place_path, discloses=discloses)

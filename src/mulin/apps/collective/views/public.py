@@ -16,6 +16,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.collective import board, forms, paper, queries, wording
 from mulin.apps.collective.actions import books as bookkeeping
@@ -25,6 +26,7 @@ from mulin.apps.collective.policies import VERB
 from mulin.apps.collective.rules import law
 from mulin.apps.collective.views.steps import Step, serve
 from mulin.core import gate
+from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
@@ -149,7 +151,10 @@ def wall(request: Request, number: str) -> HttpResponse:
     """The sheet for the wall. Members' names hang in the village and are not on the web."""
     row = _statement(request, number)
     link = request.build_absolute_uri(reverse("collective:statement", args=[number]))
+    discloses = NOBODY
     if row.kind == Statement.Kind.MEMBERS:
         gate.need(request.viewer, "keep", row)
+        people = (one.person.uuid for one in paper.listed_stakes(row) if one.person)
+        discloses = Disclosure(people, "address", gettext_noop("打印集体成员名单"))
     made = (paper.members if row.kind == Statement.Kind.MEMBERS else paper.account)(row, timezone.localdate(), link)
-    return as_pdf("record", made, file=number, place_path=row.books.place_path)
+    return as_pdf("record", made, file=number, place_path=row.books.place_path, discloses=discloses)

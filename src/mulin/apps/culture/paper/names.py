@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.models import Occasion, SignUp
 from mulin.apps.culture.paper.frame import Frame, dates
 from mulin.apps.culture.queries import rolls
+from mulin.apps.culture.queries.activities import Slot
 from mulin.apps.culture.queries.lists import Party
 from mulin.apps.culture.rules import wording
 from mulin.core.language import short_day
@@ -69,13 +71,21 @@ def roll(frame: Frame, occasion: Occasion) -> ListSheet:
     )
 
 
+def _planned(frame: Frame) -> list[Slot]:
+    return [slot for slot in (frame.file.coming or frame.file.slots) if not slot.row.cancelled]
+
+
+def helping(frame: Frame) -> QuerySet[SignUp]:
+    """The helpers who stand on the list of tasks."""
+    there = SignUp.objects.filter(occasion__in=[slot.row for slot in _planned(frame)], state=State.IN)
+    return there.select_related("person").order_by("pk")
+
+
 def tasks(frame: Frame) -> ListSheet:
     """For the day itself: what each item needs, and who helps there."""
     file = frame.file
-    slots = [slot for slot in (file.coming or file.slots) if not slot.row.cancelled]
     helpers: dict[int | None, list[str]] = {}
-    there = SignUp.objects.filter(occasion__in=[slot.row for slot in slots], state=State.IN)
-    for one in there.select_related("person").order_by("pk"):
+    for one in helping(frame):
         helpers.setdefault(one.occasion_id, []).append(one.who)
     rows = [
         [
@@ -87,7 +97,7 @@ def tasks(frame: Frame) -> ListSheet:
                 [*helpers.get(slot.row.pk, ()), *([_("还缺 %(n)s 位") % {"n": slot.gap}] if slot.gap else ())]
             )[:2000],
         ]
-        for slot in slots
+        for slot in _planned(frame)
     ]
     heads = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("要准备什么"), 6), (_("帮手"), 6))
     return ListSheet(

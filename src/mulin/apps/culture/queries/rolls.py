@@ -56,9 +56,16 @@ class Line:
         return self.who if isinstance(self.who, SignUp) else None
 
     @property
+    def person(self) -> Person | None:
+        """Her record, if she is a known resident."""
+        if isinstance(self.who, Person):
+            return self.who
+        return self.sign_up.person if self.sign_up else None
+
+    @property
     def registered(self) -> bool:
         """Whether she is a known resident."""
-        return isinstance(self.who, Person) or bool(self.sign_up and self.sign_up.person)
+        return self.person is not None
 
 
 def _regulars(activity: Activity, occasion: Occasion) -> QuerySet[Person]:

@@ -27,6 +27,7 @@ from mulin.apps.culture.rules import kinds, wording
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.apps.culture.views.steps import Offer, Steps
 from mulin.core import gate, typed
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.gate import PASSER_BY, Viewer
 from mulin.core.groups.queries import run_by
 from mulin.core.pages import Request, page
@@ -195,5 +196,4 @@ def draw_file(request: Request, number: str, what: str) -> HttpResponse:
         if what == "py"
         else f"{row.words}\n{row.day_code}\n{row.drawn_for}\n{sample.list_text(lists.tickets(row))}\n"
     )
-    disposition = {"Content-Disposition": f'attachment; filename="draw.{what}"'}
-    return HttpResponse(text, content_type="text/plain; charset=utf-8", headers=disposition)
+    return as_download(HttpResponse(text, content_type="text/plain; charset=utf-8"), f"draw.{what}", discloses=NOBODY)

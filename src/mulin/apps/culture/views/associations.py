@@ -15,6 +15,7 @@ from mulin.apps.culture.actions.associations import KEEP
 from mulin.apps.culture.models import Association, Occasion, YearAccount
 from mulin.apps.culture.queries import associations as queries
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.groups.queries import officers
 from mulin.core.language import in_english
 from mulin.core.pages import Request, page
@@ -99,4 +100,4 @@ def account_pdf(request: Request, number: str, year: int) -> HttpResponse:
         number=number,
         english=in_english(),
     )
-    return as_pdf("poster", poster, file=f"{number}-{year}", place_path=place.path)
+    return as_pdf("poster", poster, file=f"{number}-{year}", place_path=place.path, discloses=NOBODY)

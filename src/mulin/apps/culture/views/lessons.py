@@ -19,6 +19,7 @@ from mulin.apps.culture.actions.lessons import WRITE
 from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.rules.recordings import byte_range
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
 from mulin.core.places.queries import duty_phone, street
@@ -123,7 +124,7 @@ def file(request: Request, number: str, name: str) -> HttpResponse:
             number=number,
             link=request.build_absolute_uri(reverse("culture:lesson", args=[number])),
         )
-        return as_pdf("large_print", sheet, file=number, place_path=row.place.path)
+        return as_pdf("large_print", sheet, file=number, place_path=row.place.path, discloses=NOBODY)
     if name == "captions" and row.captions:
         return HttpResponse(row.captions, "text/vtt; charset=utf-8")
     if name not in TYPES or not getattr(row, name) or (name == "film" and not gate.may(request.viewer, WRITE, row)):

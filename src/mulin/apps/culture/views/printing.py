@@ -2,21 +2,35 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
+from functools import partial
+
 from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.translation import gettext_noop
 
 from mulin.apps.culture import policies
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.paper import names, wall
 from mulin.apps.culture.paper.frame import Frame
-from mulin.apps.culture.queries import activities, lists
+from mulin.apps.culture.queries import activities, lists, rolls
 from mulin.apps.culture.views.activities import read_code
 from mulin.core import gate
+from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
-from mulin.core.people.models import Proof
+from mulin.core.people.models import Person, Proof
 from mulin.core.records.days import local_day
+from mulin.engines.typeset import Piece
+from mulin.engines.typeset.press import Name
+
+PURPOSES = {
+    "slip": gettext_noop("打印报名条"),
+    "certificate": gettext_noop("打印证明"),
+    "roll": gettext_noop("打印点名册"),
+    "tasks": gettext_noop("打印活动的分工表"),
+}
 
 
 def _frame(request: Request, number: str) -> Frame:
@@ -33,7 +47,14 @@ def notice(request: Request, number: str, name: str) -> HttpResponse:
     sheets = {"notice": wall.notice, "account": wall.account} | ({"list": wall.draw} if closed else {})
     if name not in sheets:
         raise Http404
-    return as_pdf("poster", sheets[name](frame), file=f"{name}-{number}", place_path=row.place_path)
+    return as_pdf("poster", sheets[name](frame), file=f"{name}-{number}", place_path=row.place_path, discloses=NOBODY)
+
+
+def _named_pdf(
+    name: str, row: Activity, kind: Name, made: Piece | Sequence[Piece], people: Iterable[Person | None]
+) -> HttpResponse:
+    discloses = Disclosure([person.uuid for person in people if person], "name", PURPOSES[name])
+    return as_pdf(kind, made, file=name, place_path=row.place_path, discloses=discloses)
 
 
 @page(signed_in=True)
@@ -41,22 +62,23 @@ def paper(request: Request, number: str, name: str) -> HttpResponse:
     """A slip (`code`), a roll (`order`), who brings and does what, or certificates."""
     frame, viewer = _frame(request, number), request.viewer
     row = frame.file.row
-    runs, how = policies.runs(viewer, row, local_day(frame.file.now)), {"file": name, "place_path": row.place_path}
+    runs, to_pdf = policies.runs(viewer, row, local_day(frame.file.now)), partial(_named_pdf, name, row)
     if name == "slip":
         code = read_code(request.GET.get("code", ""))
         for party in lists.asked(row, viewer, code):
             if party.head.code == code and party.head.activity_id == row.pk and party.shown:
-                return as_pdf("poster", names.slip(frame, party), **how)
+                return to_pdf("poster", names.slip(frame, party), [one.person for one in party.shown])
     elif name == "certificate":
         rows = Proof.objects.filter(thread=row.thread).select_related("person").order_by("pk")
         latest = {one.person_id: one for one in (rows if runs else gate.visible(rows, viewer, "print"))}
         if latest:
             check = request.build_absolute_uri(reverse("timebank:proof"))
-            return as_pdf("record", [names.certificate(frame, one, check) for one in latest.values()], **how)
+            made = [names.certificate(frame, one, check) for one in latest.values()]
+            return to_pdf("record", made, [one.person for one in latest.values()])
     elif name == "roll" and runs:
         for slot in frame.file.slots:
             if slot.activity == row and str(slot.row.order) == request.GET.get("order"):
-                return as_pdf("list", names.roll(frame, slot.row), **how)
+                return to_pdf("list", names.roll(frame, slot.row), [one.person for one in rolls.lines(row, slot.row)])
     elif name == "tasks" and runs:
-        return as_pdf("list", names.tasks(frame), **how)
+        return to_pdf("list", names.tasks(frame), [one.person for one in names.helping(frame)])
     raise Http404

@@ -23,6 +23,7 @@ from mulin.apps.deliberation.queries.resolutions import Shown
 from mulin.apps.deliberation.table import resolution_table
 from mulin.apps.deliberation.views.resolutions import ROWS, resolution_of
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import units_for
 from mulin.core.language import short_day
@@ -147,7 +148,7 @@ def resolutions(request: Request) -> HttpResponse:
     state = request.GET.get("state", "")
     rows = queries.resolutions(viewer, now=now, state=state if state in {*State.values, queries.LATE} else "")
     rows = rows.filter(viewer.scope("meeting.call"))
-    if file := saved(request, "决议", lambda: resolution_table(rows)):
+    if file := saved(request, "决议", lambda: resolution_table(rows), discloses=NOBODY):
         return file
     context = {
         "page": Paginator(rows, ROWS).get_page(request.GET.get("page")),

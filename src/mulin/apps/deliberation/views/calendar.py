@@ -7,6 +7,7 @@ from django.urls import reverse
 
 from mulin.apps.deliberation.queries import calendar as queries
 from mulin.apps.deliberation.views.meetings import meeting_of
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.pages import Request, page
 
 
@@ -22,5 +23,4 @@ def event(request: Request, number: str) -> HttpResponse:
 
     made = queries.calendar([row], title=row.title, host=request.get_host().partition(":")[0], link=link)
     response = HttpResponse(made.to_ical(), content_type="text/calendar; charset=utf-8")
-    response["Content-Disposition"] = f'inline; filename="{number}.ics"'
-    return response
+    return as_download(response, f"{number}.ics", discloses=NOBODY, inline=True)

@@ -9,11 +9,12 @@ from http import HTTPStatus
 from typing import Any
 
 from django.http import Http404, HttpResponse
-from django.shortcuts import redirect, render
+from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.deliberation.models import Motion
 from mulin.apps.deliberation.paper import after, before, room
@@ -24,6 +25,7 @@ from mulin.apps.deliberation.rules.state import OPEN
 from mulin.apps.deliberation.views.meetings import meeting_of
 from mulin.core import gate
 from mulin.core.access import qr
+from mulin.core.exports import NOBODY, Disclosure, render_printout, uuids_in
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries import roll
 from mulin.core.meetings.rules import entitled, voters
@@ -84,6 +86,7 @@ class Paper:
     kind: Name
     make: Callable[[Asked], Made]
     kept: bool = False
+    discloses: Callable[[Asked], Disclosure] = lambda _asked: NOBODY  # the others print what the public page shows
 
 
 def _notice(asked: Asked) -> Made:
@@ -108,6 +111,11 @@ def _options(asked: Asked) -> Made:
     return room.options(asked.page, asked.frame, ticked, count=asked.count(min(MOST, asked.voters() or 24)))
 
 
+def _on_roll(asked: Asked) -> Disclosure:
+    people = uuids_in(roll(asked.page.meeting, asked.viewer), "person__uuid")
+    return Disclosure(people, "name", gettext_noop("打印会议签到表"))
+
+
 PAPERS: dict[str, Paper] = {
     "notice": Paper(_("通知"), "poster", _notice),
     "agenda": Paper(_("议程和材料"), "record", lambda asked: before.agenda(asked.page, asked.frame)),
@@ -116,6 +124,7 @@ PAPERS: dict[str, Paper] = {
         "list",
         lambda asked: before.sign_in(asked.page, asked.frame, list(roll(asked.page.meeting, asked.viewer))),
         kept=True,
+        discloses=_on_roll,
     ),
     "slips": Paper(
         _("发言条"), "small_form", lambda asked: room.slips(asked.page, asked.frame, count=asked.count(12)), kept=True
@@ -137,8 +146,8 @@ PAPERS: dict[str, Paper] = {
 }
 
 
-def _made(request: Request, number: str, name: str, now: datetime) -> tuple[Paper, Made, str]:
-    """The kind of paper, what stands on it, and whose it is."""
+def _made(request: Request, number: str, name: str, now: datetime) -> tuple[Paper, Made, str, Disclosure]:
+    """The kind of paper, what stands on it, whose it is, and whom it names."""
     paper, row = PAPERS.get(name), meeting_of(request, number)
     if paper is None:
         raise Http404
@@ -149,15 +158,20 @@ def _made(request: Request, number: str, name: str, now: datetime) -> tuple[Pape
     link = request.build_absolute_uri(reverse("deliberation:meeting", args=[number]))
     around = frame(row, link=link, day=local_day(now), day_code=day.code if day else "")
     asked = Asked(shown(record(row), viewer, now=now, alone=True), around, viewer, now, request.GET)
-    return paper, paper.make(asked), row.thread.place_path
+    return paper, paper.make(asked), row.thread.place_path, paper.discloses(asked)
 
 
 @page(everybody=True)
 def paper(request: Request, number: str, name: str) -> HttpResponse:
     """The paper as a page to print, wherever there is a browser."""
-    kind, made, _whose = _made(request, number, name, timezone.now())
+    kind, made, _whose, discloses = _made(request, number, name, timezone.now())
     pieces = [_on_screen(piece) for piece in (made if isinstance(made, Sequence) else [made])]
-    return render(request, "deliberation/paper.html", {"kind": kind, "name": name, "number": number, "pieces": pieces})
+    return render_printout(
+        request,
+        "deliberation/paper.html",
+        {"kind": kind, "name": name, "number": number, "pieces": pieces},
+        discloses=discloses,
+    )
 
 
 def _on_screen(piece: typeset.Piece) -> dict[str, Any]:
@@ -170,6 +184,6 @@ def _on_screen(piece: typeset.Piece) -> dict[str, Any]:
 @page(everybody=True)
 def paper_pdf(request: Request, number: str, name: str) -> HttpResponse:
     """The paper as PDF; the page to print where this machine has no Chinese typeface."""
-    kind, made, whose = _made(request, number, name, timezone.now())
-    answer = as_pdf(kind.kind, made, file=f"{number}-{name}", place_path=whose)
+    kind, made, whose, discloses = _made(request, number, name, timezone.now())
+    answer = as_pdf(kind.kind, made, file=f"{number}-{name}", place_path=whose, discloses=discloses)
     return answer if answer.status_code == HTTPStatus.OK else redirect("deliberation:paper", number, name)

@@ -29,19 +29,14 @@ YEARS = range(1900, 3000)
 @page(verb="voice.record")
 def volume(request: Request, year: int, part: int = 0, uuid: UUID | None = None) -> HttpResponse:
     """A year as a book: one's own, or with `uuid` that of a colleague who handed hers over."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
     author = f"login:{uuid}" if uuid else viewer.ref
     until = handed_at(viewer, author) if author != viewer.ref else None
     if year not in YEARS:
         raise Http404
     rows = queries.written_in(viewer, year, part, author=author, until=until)
     writer = names([author]).get(author, "") or _("已经离开的社工")
-    made = volume_pdf(rows, writer=writer, year=year, part=part, until=until)
-    if until is None:
-        return made
-    subjects = sorted({person.uuid for row in rows for person in row.people.all()})
-    with look(subjects=subjects, field="diary", purpose=gettext_noop("民情日记装订本"), by=viewer, now=now):
-        return made
+    return volume_pdf(rows, writer=writer, year=year, part=part, until=until)
 
 
 @page(verb="voice.record", post=True)
@@ -57,9 +52,6 @@ def about(request: Request, uuid: UUID) -> HttpResponse:
         messages.error(request, _("一条也没有勾。要抄的请勾上。"))
         return redirect("diary:about", uuid=uuid)
     if wanted:
-        made = copy_pdf(person, wanted, writer=viewer.name, today=local_day(now))
-    else:
-        context = {"person": person, "page": shown, "today": local_day(now)}
-        made = render(request, "diary/about.html", context)
+        return copy_pdf(person, wanted, writer=viewer.name, today=local_day(now))
     with look(subjects=[person.uuid], field="diary", purpose=gettext_noop("把日记抄给本人"), by=viewer, now=now):
-        return made
+        return render(request, "diary/about.html", {"person": person, "page": shown, "today": local_day(now)})

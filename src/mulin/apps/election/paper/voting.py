@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
+from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -12,6 +13,7 @@ from mulin.apps.election.models import Box, Seat, Voter
 from mulin.apps.election.paper.frame import Frame
 from mulin.apps.election.paper.notices import how_to_mark
 from mulin.apps.election.queries import register
+from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules import reasons, wording
 from mulin.apps.election.rules.voting import current
 from mulin.core.refusals import need
@@ -137,13 +139,17 @@ def counting(frame: Frame) -> list[Record]:
     return [frame.record(title % {"vote": name, "n": order}, blocks) for order in vote.tables or [1]]
 
 
+def seated(file: File) -> QuerySet[Seat]:
+    """The seats at the counting tables of the vote that is under way."""
+    vote = current(file.state, "voting", "counting")
+    return Seat.objects.filter(table__election=file.row, table__vote=vote.number, relieved=False)
+
+
 def seats(frame: Frame) -> list[Record]:
     """One sheet for each seat: its code, what to do, and her declaration to sign."""
     file = frame.file
     vote = current(file.state, "voting", "counting")
-    rows = Seat.objects.filter(table__election=file.row, table__vote=vote.number, relieved=False).select_related(
-        "table"
-    )
+    rows = seated(file).select_related("table")
     need(rows, _("还没有计票桌。"))
     typist = _("听唱票，在自己的设备上录。不看另一位的，也不商量。没有网照样录。")
     tasks = {

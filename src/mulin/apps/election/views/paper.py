@@ -10,11 +10,14 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.election.paper import notices, voting
 from mulin.apps.election.paper.frame import Frame
 from mulin.apps.election.policies import VERB
 from mulin.apps.election.queries.file import File, read
+from mulin.core.exports import NOBODY, Disclosure, uuids_in
+from mulin.core.meetings.models import Capacity
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf, local_sheet
 from mulin.core.records.queries import latest_day
@@ -50,6 +53,22 @@ def _frame(request: Request, file: File) -> Frame:
     return Frame(file, link, door, timezone.localdate(), day.code if day else "")
 
 
+def _named_on(file: File, name: str) -> Disclosure:
+    """Whom a paper names. Candidates and those who keep a box stand in a public role."""
+    voters = file.row.voters.all()
+    if name == "list" and file.row.meeting:
+        people = uuids_in(file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE), "person__uuid")
+        return Disclosure(people, "name", gettext_noop("打印选民名单"))
+    if name in {"list", "signing"}:
+        return Disclosure(uuids_in(voters, "person__uuid"), "address", gettext_noop("打印选民名单"))
+    if name == "proxies":
+        people = uuids_in(voters.exclude(holder=None), "person__uuid", "holder__person__uuid")
+        return Disclosure(people, "name", gettext_noop("打印委托投票的名单"))
+    if name == "seats":
+        return Disclosure(uuids_in(voting.seated(file), "person__uuid"), "name", gettext_noop("打印计票人的座位条"))
+    return NOBODY
+
+
 def _print(request: Request, file: File, papers: Papers, name: str) -> HttpResponse:
     if name not in papers:
         raise Http404
@@ -57,7 +76,9 @@ def _print(request: Request, file: File, papers: Papers, name: str) -> HttpRespo
     made = make(_frame(request, file))
     if not made:
         raise Http404
-    return as_pdf(kind, made, file=f"{file.number}-{name}", place_path=file.row.place.path)
+    return as_pdf(
+        kind, made, file=f"{file.number}-{name}", place_path=file.row.place.path, discloses=_named_on(file, name)
+    )
 
 
 @page(everybody=True)
@@ -92,4 +113,6 @@ def ballots(request: Request, number: str, order: int) -> HttpResponse:
         )
         messages.warning(request, said % {"signs": signs})
         return redirect(reverse("election:day", args=[number]) + "?anyway=1")
-    return as_pdf("election_ballot", made, file=f"{number}-ballots-{order}", place_path=file.row.place.path)
+    return as_pdf(
+        "election_ballot", made, file=f"{number}-ballots-{order}", place_path=file.row.place.path, discloses=NOBODY
+    )

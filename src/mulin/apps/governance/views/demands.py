@@ -21,6 +21,7 @@ from mulin.apps.governance.models import Demand
 from mulin.apps.governance.views.communities import community_of
 from mulin.core import gate
 from mulin.core.access import person_lookup
+from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.eligibility import AgeUnclear
 from mulin.core.meetings.queries.procedures import procedure_on
@@ -151,5 +152,9 @@ def sheet(request: Request, number: str) -> HttpResponse:
     """The blank signature sheet."""
     row, link = _demand_of(request, number), request.build_absolute_uri(reverse("governance:demand", args=[number]))
     return as_pdf(
-        "record", paper.signatures(row, local_day(timezone.now()), link), file=number, place_path=row.place.path
+        "record",
+        paper.signatures(row, local_day(timezone.now()), link),
+        file=number,
+        place_path=row.place.path,
+        discloses=NOBODY,
     )

@@ -15,6 +15,7 @@ from mulin.apps.governance.actions import reviews
 from mulin.apps.governance.forms import VotesForm
 from mulin.apps.governance.models import Rating, Review
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.views.asked import done, kept
 from mulin.core.pages import Request, page
@@ -70,7 +71,7 @@ def ballot(request: Request, number: str) -> HttpResponse:
     if not (names := [line.name for line in _members(request, meeting)]):
         raise Http404
     made = paper.ballot(meeting, names, local_day(timezone.now()))
-    return as_pdf("record", made, file=f"{number}-ballot", place_path=meeting.place_path)
+    return as_pdf("record", made, file=f"{number}-ballot", place_path=meeting.place_path, discloses=NOBODY)
 
 
 @page(everybody=True)
@@ -87,4 +88,4 @@ def result_pdf(request: Request, number: str) -> HttpResponse:
     """The same for the notice board."""
     review, link = _review_of(request, number), request.build_absolute_uri(reverse("governance:rating", args=[number]))
     made = paper.result(review, local_day(timezone.now()), link)
-    return as_pdf("record", made, file=number, place_path=review.place.path)
+    return as_pdf("record", made, file=number, place_path=review.place.path, discloses=NOBODY)

@@ -18,6 +18,7 @@ from mulin.apps.nearby.forms.desk import ComingForm
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.table import coming_table
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import community_title, places_for
 from mulin.core.places.walking import on
@@ -44,7 +45,7 @@ def coming(request: Request) -> HttpResponse:
     rows = (
         HomeService.objects.filter(viewer.scope(VERB)).filter(on(local_day(now))).order_by("place_path", "need", "pk")
     )
-    if file := saved(request, "上门服务", lambda: coming_table(rows)):
+    if file := saved(request, "上门服务", lambda: coming_table(rows), discloses=NOBODY):
         return file
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     context = {"form": form, "page": shown, "rows": [(row, community_title(row.place_path)) for row in shown]}

@@ -22,6 +22,7 @@ from mulin.apps.nearby.rules.drawing import Frame
 from mulin.apps.nearby.rules.points import read_points
 from mulin.apps.nearby.table import facility_table
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Facility, Need, Place
 from mulin.core.places.opening_hours import said
@@ -66,7 +67,7 @@ def facility_list(request: Request) -> HttpResponse:
     rows = rows.annotate(waiting=Count("reports", filter=Q(reports__looked_at=None))).order_by(
         "place_path", "need", "pk"
     )
-    if file := saved(request, "设施名单", lambda: facility_table(rows)):
+    if file := saved(request, "设施名单", lambda: facility_table(rows), discloses=NOBODY):
         return file
     known = dict(needs())
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))

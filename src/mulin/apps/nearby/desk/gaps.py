@@ -24,6 +24,7 @@ from mulin.apps.nearby.table import gap_table
 from mulin.apps.nearby.views.around import asked
 from mulin.core import gate
 from mulin.core.bars import bars
+from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Need, Place
@@ -88,7 +89,7 @@ def gap_list(request: Request, need: str) -> HttpResponse:
     known = cast("Answer", _answer(request, now))
     wanted = _need(known, need)
     found = gaps(known, people.behind(known.ground, now), paths(viewer), need)
-    if file := saved(request, f"{wanted.name}：走不到的地方", lambda: gap_table(found)):
+    if file := saved(request, f"{wanted.name}：走不到的地方", lambda: gap_table(found), discloses=NOBODY):
         return file
     shown = Paginator(found, ROWS).get_page(request.GET.get("page"))
     parts = {

@@ -21,6 +21,7 @@ from mulin.apps.nearby.queries.circle import Answer, Near
 from mulin.apps.nearby.queries.study import titled
 from mulin.apps.nearby.rules.directions import told
 from mulin.apps.nearby.rules.paces import OLD, PACES
+from mulin.core.exports import NOBODY, render_printout
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
@@ -167,7 +168,7 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
         "credit": known.credit,
         "day": known.day,
     }
-    return render(request, "nearby/sheet.html", context)
+    return render_printout(request, "nearby/sheet.html", context, discloses=NOBODY)
 
 
 @page(everybody=True)

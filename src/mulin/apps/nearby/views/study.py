@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from django.http import HttpResponse
-from django.shortcuts import render
 from django.utils import timezone
 
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.study import holds, told
 from mulin.apps.nearby.rules.siting import ROOMS
 from mulin.core import gate
+from mulin.core.exports import NOBODY, render_printout
 from mulin.core.pages import Request, page
 
 
@@ -22,4 +22,9 @@ def dossier(request: Request, number: str) -> HttpResponse:
     context = told(study, timezone.now(), everybody=True)
     if request.GET.get("check") == "1":
         context["checked"] = holds(study)
-    return render(request, "nearby/centre_sheet.html" if study.thread.kind == ROOMS else "nearby/dossier.html", context)
+    return render_printout(
+        request,
+        "nearby/centre_sheet.html" if study.thread.kind == ROOMS else "nearby/dossier.html",
+        context,
+        discloses=NOBODY,
+    )

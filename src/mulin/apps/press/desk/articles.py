@@ -31,6 +31,7 @@ from mulin.apps.press.queries import drafts, reading
 from mulin.apps.press.rules.notation import Known
 from mulin.apps.press.table import article_table
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import places_for
@@ -54,7 +55,7 @@ def desk(request: Request) -> HttpResponse:
     piles = drafts.piles(viewer)
     first = State.REVIEW if piles[State.REVIEW] and viewer.can_somewhere(PUBLISH) else State.DRAFT
     state = State(asked) if asked in State.values else first
-    if file := saved(request, "文章", lambda: article_table(drafts.of_state(viewer, state))):
+    if file := saved(request, "文章", lambda: article_table(drafts.of_state(viewer, state)), discloses=NOBODY):
         return file
     shown = Paginator(drafts.of_state(viewer, state), ROWS).get_page(request.GET.get("page"))
     context = {

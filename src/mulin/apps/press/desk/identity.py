@@ -16,6 +16,7 @@ from mulin.apps.press.models import Identity
 from mulin.apps.press.paper.identity import page_of, types
 from mulin.apps.press.paper.kit import parcel
 from mulin.apps.press.queries.identity import board, chosen, community, contact, face_of, rooms, usual
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf, not_printed
 from mulin.core.places.models import Place
@@ -86,7 +87,7 @@ def guide(request: Request, code: str) -> HttpResponse:
     except typeset.NoFont as reason:
         return not_printed(reason)
     if "pdf" in request.GET:
-        return as_pdf("drawn", page_of(drawn), file=f"face-{place.code}")
+        return as_pdf("drawn", page_of(drawn), file=f"face-{place.code}", discloses=NOBODY)
     return HttpResponse(drawn.svg(), content_type="image/svg+xml")
 
 
@@ -103,5 +104,4 @@ def kit(request: Request, code: str) -> HttpResponse:
     except (typeset.NoFont, Refusal) as reason:
         return not_printed(reason)
     response = HttpResponse(data, content_type="application/zip")
-    response["Content-Disposition"] = f'attachment; filename="face-{place.code}.zip"'
-    return response
+    return as_download(response, f"face-{place.code}.zip", discloses=NOBODY)

@@ -20,6 +20,7 @@ from mulin.apps.press.paper.signs import drawn
 from mulin.apps.press.queries.signs import USUAL, Spot, wrong_ones
 from mulin.apps.press.table import sign_table
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf, not_printed
 from mulin.core.places.models import Need
@@ -40,7 +41,7 @@ def sign_list(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     mine = gate.visible(Sign.objects.all(), viewer, "desk")
     rows = mine.exclude(state=SignState.GONE).order_by("place_path", "state", "pk")
-    if file := saved(request, "指路牌", lambda: sign_table(rows)):
+    if file := saved(request, "指路牌", lambda: sign_table(rows), discloses=NOBODY):
         return file
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     context = {
@@ -98,7 +99,7 @@ def sign_picture(request: Request, uuid: UUID) -> HttpResponse:
     except (typeset.NoFont, Refusal) as reason:
         return not_printed(reason)
     if "pdf" in request.GET:
-        return as_pdf("drawn", page_of(panel, cut=True), file=f"sign-{row.kind}-{row.pk}")
+        return as_pdf("drawn", page_of(panel, cut=True), file=f"sign-{row.kind}-{row.pk}", discloses=NOBODY)
     return HttpResponse(panel.svg(), content_type="image/svg+xml")
 
 

@@ -20,6 +20,7 @@ from mulin.apps.press.queries import reading
 from mulin.apps.press.queries.articles import published
 from mulin.apps.press.rules.blocks import Picture, words
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, page
 from mulin.core.pdf_response import as_pdf
 from mulin.core.places.models import Place
@@ -155,7 +156,7 @@ def wall(request: Request, number: str) -> HttpResponse:
         number=number,
         kind=str(row.get_kind_display()),
     )
-    return as_pdf("notice", piece, file=number, place_path=row.place_path)
+    return as_pdf("notice", piece, file=number, place_path=row.place_path, discloses=NOBODY)
 
 
 @page(everybody=True)

@@ -18,6 +18,7 @@ from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import editions
 from mulin.apps.press.views.articles import rare
 from mulin.core import gate
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.pages import Request, page
 from mulin.core.records.days import ZONE
 
@@ -81,8 +82,7 @@ def mail(request: Request, code: str, number: int) -> HttpResponse:
     draft.set_content(editions.mail(row.name, row.number, row.day, row.pieces, link=link))
     draft.add_alternative(render_to_string("press/letter.html", {"issue": row, "link": link}), subtype="html")
     response = HttpResponse(draft.as_bytes(), content_type="message/rfc822")
-    response["Content-Disposition"] = f'attachment; filename="{code}-{number}.eml"'
-    return response
+    return as_download(response, f"{code}-{number}.eml", discloses=NOBODY)
 
 
 @page(everybody=True)

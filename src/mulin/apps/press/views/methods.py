@@ -12,6 +12,7 @@ from mulin.apps.press.forms.methods import PlaceForm
 from mulin.apps.press.models import Method
 from mulin.apps.press.queries import methods as queries
 from mulin.core import gate
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import places_for
 from mulin.core.records.days import local_day
@@ -62,5 +63,4 @@ def as_file(request: Request, number: str) -> HttpResponse:
     """The card with everything it came from, for another installation."""
     row = method_of(request, number, "list")
     response = HttpResponse(queries.as_file(row, local_day(timezone.now())), content_type="application/json")
-    response["Content-Disposition"] = f'attachment; filename="method-{number}.json"'
-    return response
+    return as_download(response, f"method-{number}.json", discloses=NOBODY)

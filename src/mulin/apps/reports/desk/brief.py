@@ -21,6 +21,7 @@ from mulin.apps.voice.queries.matters import ROWS, STATES, matters
 from mulin.apps.voice.queries.paging import Deep
 from mulin.apps.voice.views.threads import filters_of
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import communities, community_title, places_for
@@ -50,7 +51,7 @@ def _did(form: forms.Form, act: Any) -> Any:
 def brief_list(request: Request) -> HttpResponse:
     """The briefs one writes, and a new one."""
     viewer = request.viewer
-    if file := saved(request, "建议", lambda: brief_table(evidence.briefs(viewer, "desk"))):
+    if file := saved(request, "建议", lambda: brief_table(evidence.briefs(viewer, "desk")), discloses=NOBODY):
         return file
     form = NewForm(request.POST or None, places=places_for(viewer, acts.WRITE))
     if form.is_valid():

@@ -27,6 +27,7 @@ from mulin.apps.voice.rules.month import Month, read
 from mulin.apps.voice.rules.rates import Which
 from mulin.core.bars import bars
 from mulin.core.csv_export import as_csv
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Kind, Place
@@ -154,8 +155,7 @@ def rows(request: Request, text: str, what: str) -> HttpResponse:
 
 def _file(body: bytes, kind: str, name: str) -> HttpResponse:
     response = HttpResponse(body, content_type=kind)
-    response["Content-Disposition"] = f'attachment; filename="{name}"'
-    return response
+    return as_download(response, name, discloses=NOBODY)
 
 
 @page(verb="office.see")

@@ -30,6 +30,7 @@ from mulin.apps.voice.views.rates import month_name, span_of, this_month
 from mulin.core import gate
 from mulin.core.bars import bars
 from mulin.core.csv_export import as_csv
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import asked_place, communities
@@ -135,7 +136,7 @@ def office_file(request: Request, form: str) -> HttpResponse:
     """What the page shows, as CSV or JSON."""
     now = timezone.now()
     found = _overview(request.viewer, now)
-    name = f'attachment; filename="office-{local_day(now)}.{form}"'
+    name = f"office-{local_day(now)}.{form}"
     if form == "csv":
         body, kind = as_csv([HEADS, *found.figures()]), "text/csv"
     else:
@@ -147,4 +148,4 @@ def office_file(request: Request, form: str) -> HttpResponse:
             "figures": [dict(zip(HEADS, row, strict=True)) for row in found.figures()],
         }
         body, kind = json.dumps(whole, ensure_ascii=False, indent=1).encode(), "application/json"
-    return HttpResponse(body, content_type=f"{kind}; charset=utf-8", headers={"Content-Disposition": name})
+    return as_download(HttpResponse(body, content_type=f"{kind}; charset=utf-8"), name, discloses=NOBODY)

@@ -13,6 +13,7 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.actions import lending, reserving, waiting
 from mulin.apps.sharing.forms import AnswerForm, HandForm, LookForm
@@ -20,6 +21,7 @@ from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.sharing.queries import loans, scanning, stations
 from mulin.apps.sharing.rules.terms import span
 from mulin.core import gate
+from mulin.core.exports import Disclosure, as_download, uuids_in
 from mulin.core.language import short_day
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import community_title
@@ -167,5 +169,7 @@ def photo(request: Request, uuid: UUID) -> HttpResponse:
         raise Http404
     response = HttpResponse((attachments.folder() / file.path).read_bytes(), content_type=file.content_type)
     if file.width is None:
-        response["Content-Disposition"] = f'attachment; filename="{file.uuid}.pdf"'
+        borrower = uuids_in(Loan.objects.filter(uuid=uuid), "person__uuid")
+        discloses = Disclosure(borrower, "loans", gettext_noop("下载交来的文件"))
+        as_download(response, f"{file.uuid}.pdf", discloses=discloses)
     return response

@@ -26,6 +26,7 @@ from mulin.apps.surveys.table import door_table
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core import gate
 from mulin.core.csv_export import as_csv
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.fields import DayField, TokenForm, WholeField
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
@@ -151,9 +152,12 @@ def doors(request: Request, number: str) -> HttpResponse:
         with press(request):
             sampling.visit(pk=which, outcome=request.POST.get("outcome", ""), by=viewer, now=timezone.now())
         return redirect(request.get_full_path())
-    if file := saved(request, f"{one.title}：抽到的户", lambda: door_table(frames.doors(viewer, one))):
+    drawn = frames.doors(viewer, one)
+    if file := saved(
+        request, f"{one.title}：抽到的户", lambda: door_table(drawn), discloses=frames.households_in(drawn)
+    ):
         return file
-    shown = Paginator(frames.doors(viewer, one), ROWS).get_page(request.GET.get("page"))
+    shown = Paginator(drawn, ROWS).get_page(request.GET.get("page"))
     places = list(_counters(viewer, one))
     names = {place.path: place.title for place in places} if len(places) > 1 else {}
     context = {
@@ -230,8 +234,7 @@ def answers_file(request: Request, number: str) -> HttpResponse:
     """The published results as a table, without what the page hides."""
     _viewer, one = of(request, number, "export")
     response = HttpResponse(as_csv(export.table(one)), content_type="text/csv; charset=utf-8")
-    response["Content-Disposition"] = f'attachment; filename="{one.thread.number}.csv"'
-    return response
+    return as_download(response, f"{one.thread.number}.csv", discloses=NOBODY)
 
 
 @page(verb=RUN)
@@ -239,5 +242,4 @@ def codebook(request: Request, number: str) -> HttpResponse:
     """What the columns of the file mean."""
     _viewer, one = of(request, number, "export")
     response = HttpResponse(export.codebook(one), content_type="text/markdown; charset=utf-8")
-    response["Content-Disposition"] = f'attachment; filename="{one.thread.number}-codebook.md"'
-    return response
+    return as_download(response, f"{one.thread.number}-codebook.md", discloses=NOBODY)

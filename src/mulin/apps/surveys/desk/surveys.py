@@ -30,6 +30,7 @@ from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import K
 from mulin.apps.surveys.table import survey_table
 from mulin.core import gate
+from mulin.core.exports import NOBODY
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.language import short_day
@@ -55,7 +56,7 @@ def of(request: Request, number: str, purpose: str = "desk") -> tuple[Viewer, Su
 def survey_list(request: Request) -> HttpResponse:
     """All surveys one works with, and a new one."""
     viewer = request.viewer
-    if file := saved(request, "问卷", lambda: survey_table(asking.surveys(viewer, "desk"))):
+    if file := saved(request, "问卷", lambda: survey_table(asking.surveys(viewer, "desk")), discloses=NOBODY):
         return file
     runs = viewer.can_somewhere(RUN)
     today = local_day(timezone.now())

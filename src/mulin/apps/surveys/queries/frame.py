@@ -8,10 +8,12 @@ from collections.abc import Collection
 
 from django.db.models import Max, QuerySet
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.surveys.models import Invitation, Survey
+from mulin.core.exports import Disclosure, uuids_in
 from mulin.core.gate import Viewer
-from mulin.core.people.models import Household
+from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import community_path
 
@@ -69,3 +71,9 @@ def doors(viewer: Viewer, survey: Survey) -> QuerySet[Invitation]:
     """The list to go round with: drawn households where the viewer works, those still to be asked first."""
     rows = survey.invitations.exclude(stratum="").filter(viewer.scope("voice.record"))
     return rows.select_related("household__door").order_by("-outcome", "place_path", "pk")
+
+
+def households_in(invitations: QuerySet[Invitation]) -> Disclosure:
+    """Whom an export of drawn doors names: everybody who lives behind them."""
+    people = Person.objects.filter(household__in=invitations.order_by().values("household"), left_on=None)
+    return Disclosure(uuids_in(people, "uuid"), "door", gettext_noop("上门做问卷"))

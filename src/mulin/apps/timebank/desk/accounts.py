@@ -11,7 +11,7 @@ from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import accounts, applying, moving, proving, redeeming
@@ -25,6 +25,7 @@ from mulin.apps.timebank.table import card_table
 from mulin.core import gate
 from mulin.core.access.actions import look
 from mulin.core.access.person_lookup import lookup, named
+from mulin.core.exports import Disclosure, uuids_in
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
@@ -45,7 +46,8 @@ def find(request: Request) -> HttpResponse:
     viewer, text = request.viewer, request.GET.get("q", "")[:120]
     several: list[Candidate] = []
     cards = gate.visible(Holder.objects.order_by("place_path", "account"), viewer, "desk")
-    if file := saved(request, "爱心储蓄卡", lambda: card_table(cards, by=viewer, now=timezone.now())):
+    discloses = Disclosure(uuids_in(cards, "person__uuid"), "hours", gettext_noop("导出爱心储蓄卡的名单"))
+    if file := saved(request, "爱心储蓄卡", lambda: card_table(cards), discloses=discloses):
         return file
     with attempt() as tried:
         if text.strip():
@@ -179,8 +181,7 @@ def account_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Her statement in large print, for her to take home."""
     viewer, now = request.viewer, timezone.now()
     holder = _holder(viewer, uuid)
-    with look(subjects=[holder.person.uuid], field="hours", purpose="爱心储蓄卡", by=viewer, now=now):
-        return paper.statement(holder, now=now)
+    return paper.statement(holder, now=now)
 
 
 @page(verb=VERB)

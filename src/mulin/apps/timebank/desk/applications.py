@@ -11,6 +11,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.timebank.actions import applying
 from mulin.apps.timebank.actions.accounts import VERB, balance
@@ -19,6 +20,7 @@ from mulin.apps.timebank.models import Application, Holder
 from mulin.apps.timebank.queries import served
 from mulin.apps.timebank.table import application_table
 from mulin.core import gate
+from mulin.core.exports import Disclosure, uuids_in
 from mulin.core.pages import Request, page
 from mulin.core.refusals import attempt
 from mulin.core.saving import saved
@@ -35,7 +37,8 @@ def applications(request: Request) -> HttpResponse:
     rows = gate.visible(Application.objects.select_related("person"), viewer, "desk")
     rows = rows.exclude(state=State.ASKED) if past else rows.filter(state=State.ASKED)
     rows = rows.order_by("-decided_at", "-pk") if past else rows.order_by("pk")
-    if file := saved(request, "卡上的申请", lambda: application_table(rows)):
+    discloses = Disclosure(uuids_in(rows, "person__uuid"), "hours", gettext_noop("导出卡上的申请"))
+    if file := saved(request, "卡上的申请", lambda: application_table(rows), discloses=discloses):
         return file
     shown = Paginator(rows, ROWS)
     context = {"page": shown.get_page(request.GET.get("page")), "past": past, "pool": served.pool()}

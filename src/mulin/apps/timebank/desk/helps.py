@@ -15,7 +15,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
+from django.utils.translation import gettext_noop, ngettext
 
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import claims, correcting, helping, objecting
@@ -38,6 +38,7 @@ from mulin.apps.timebank.rules.people import took_part
 from mulin.apps.timebank.table import help_table
 from mulin.core import gate
 from mulin.core.access.person_lookup import named
+from mulin.core.exports import Disclosure, uuids_in
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import community_title
@@ -78,7 +79,8 @@ def desk(request: Request) -> HttpResponse:
     titles = {helps.DISPUTED: _("被帮的人说不对"), **dict(State.choices)}
     state = asked if asked in titles else str(State.CONFIRMED)
     rows = helps.of_state(viewer, state)
-    if file := saved(request, str(titles[state]), lambda: help_table(rows)):
+    discloses = Disclosure(uuids_in(rows, "helper__uuid", "served__uuid"), "hours", gettext_noop("导出帮忙的记录"))
+    if file := saved(request, str(titles[state]), lambda: help_table(rows), discloses=discloses):
         return file
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     piles = [(code, titles[code], n) for code, n in helps.piles(viewer).items() if n or code != helps.DISPUTED]

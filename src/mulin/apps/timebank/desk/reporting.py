@@ -7,12 +7,14 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.timebank.actions.accounts import VERB
 from mulin.apps.timebank.actions.reporting import mark_reported
 from mulin.apps.timebank.forms.proofs import ReportedForm
 from mulin.apps.timebank.queries.helps import unreported
 from mulin.apps.timebank.table import report_table
+from mulin.core.exports import Disclosure, uuids_in
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day, midnight
 from mulin.core.saving import saved
@@ -24,7 +26,8 @@ def report(request: Request) -> HttpResponse:
     """Save them as a table, and say when they have been entered."""
     now = timezone.now()
     rows = unreported(request.viewer, midnight(local_day(now)))
-    if file := saved(request, "志愿服务时间", lambda: report_table(rows)):
+    discloses = Disclosure(uuids_in(rows, "helper__uuid"), "hours", gettext_noop("上报志愿服务时间"))
+    if file := saved(request, "志愿服务时间", lambda: report_table(rows), discloses=discloses):
         return file
     form = ReportedForm(request.POST or None, initial={"before": local_day(now)})
     if form.is_valid():

@@ -11,6 +11,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.timebank import shared_paper
 from mulin.apps.timebank.actions.accounts import VERB
@@ -19,6 +20,7 @@ from mulin.apps.timebank.queries import served
 from mulin.apps.timebank.table import team_table
 from mulin.core import gate
 from mulin.core.access.person_lookup import named
+from mulin.core.exports import NOBODY, Disclosure, uuids_in
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group, Kind
@@ -44,7 +46,7 @@ def _teams(viewer: Viewer) -> QuerySet[Group]:
 def teams(request: Request) -> HttpResponse:
     """Every team with its sum of this year, in the order of places: no ranking."""
     viewer, year = request.viewer, local_day(timezone.now()).year
-    if file := saved(request, "义工队", lambda: team_table(_teams(viewer), year)):
+    if file := saved(request, "义工队", lambda: team_table(_teams(viewer), year), discloses=NOBODY):
         return file
     shown = Paginator(_teams(viewer), ROWS).get_page(request.GET.get("page"))
     some = Group.objects.filter(pk__in=[team.pk for team in shown]).select_related("place")
@@ -59,7 +61,8 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     row = gate.get(_teams(viewer), viewer, "read", uuid=uuid)
     belong = members(row, local_day(now), viewer=viewer)
-    if file := saved(request, row.name, lambda: member_table(belong)):
+    discloses = Disclosure(uuids_in(belong, "person__uuid"), "name", gettext_noop("导出义工队的名单"))
+    if file := saved(request, row.name, lambda: member_table(belong), discloses=discloses):
         return file
     form = MemberForm(request.POST if "name" in request.POST else None)
     if request.method == "POST":
@@ -94,5 +97,5 @@ def team_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """A sheet with the names of the team, to take along and write on."""
     viewer, today = request.viewer, local_day(timezone.now())
     row = gate.get(_teams(viewer), viewer, "read", uuid=uuid)
-    names = [member.person.name for member in members(row, today, viewer=viewer)]
-    return shared_paper.team(row, names, today=today)
+    people = [member.person for member in members(row, today, viewer=viewer)]
+    return shared_paper.team(row, people, today=today)

@@ -21,6 +21,7 @@ from mulin.apps.voice.table import matter_table, promise_table
 from mulin.apps.voice.views.threads import filters_of
 from mulin.core import gate
 from mulin.core.csv_export import csv_lines
+from mulin.core.exports import NOBODY, as_download
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day
 from mulin.core.saving import saved
@@ -46,12 +47,12 @@ def matter_file(request: Request, form: str) -> HttpResponse:
     lines = csv_lines(table(found)) if form == "csv" else as_json(found)
     kind = "text/csv" if form == "csv" else "application/json"
     response = StreamingHttpResponse(lines, content_type=f"{kind}; charset=utf-8")
-    response["Content-Disposition"] = f'attachment; filename="matters-{local_day(now)}.{form}"'
+    as_download(response, f"matters-{local_day(now)}.{form}", discloses=NOBODY)
     return cast("HttpResponse", response)
 
 
 def matters_saved(request: Request, title: str | Promise, rows: QuerySet[Matter]) -> HttpResponse | None:
     """The matters of a list, or what was promised for them, as a table where the address asks for one."""
     if request.GET.get("list") == "promises":
-        return saved(request, "承诺", lambda: promise_table(rows))
-    return saved(request, title, lambda: matter_table(rows))
+        return saved(request, "承诺", lambda: promise_table(rows), discloses=NOBODY)
+    return saved(request, title, lambda: matter_table(rows), discloses=NOBODY)

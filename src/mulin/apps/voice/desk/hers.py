@@ -11,13 +11,12 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import own, sheets, speakers
 from mulin.apps.voice.forms import OwnActForm
 from mulin.apps.voice.models import Sheet, Voice
-from mulin.apps.voice.paper import no_font, sheets_pdf
+from mulin.apps.voice.paper import sheets_pdf
 from mulin.apps.voice.queries.voices import own_page
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.submit import press, status, submit
-from mulin.engines import typeset
 
 
 def _voice(viewer: Viewer, number: str) -> Voice:
@@ -68,7 +67,4 @@ def her_sheet(request: Request, number: str) -> HttpResponse:
     if form not in {Sheet.Form.JUDGE, Sheet.Form.OWN}:
         raise Http404
     made = sheets.print_sheets(form=form, place=voice.place, copies=1, voice=voice, by=viewer, now=timezone.now())
-    try:
-        return sheets_pdf(request, made)
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    return sheets_pdf(request, made)

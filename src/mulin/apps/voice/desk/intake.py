@@ -20,10 +20,11 @@ from mulin.apps.voice.actions.whereabouts import written
 from mulin.apps.voice.desk.who_spoke import Unclear, who_spoke
 from mulin.apps.voice.forms import LineForm
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.paper import slip_link, slips_pdf
+from mulin.apps.voice.paper import named_on_slips, slip_link, slips_pdf
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.alike import READ, alike
 from mulin.apps.voice.queries.sheets import door_of, round_of, subjects
+from mulin.core.exports import render_printout
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
@@ -233,7 +234,12 @@ def print_run(request: Request) -> HttpResponse:
     shown = [
         (slip, slip_link(request, slip.voice.thread.number), door_of(slip.voice), about[slip.voice.pk]) for slip in made
     ]
-    return render(request, "voice/slips.html", {"slips": shown, "paper": width, "post": request.POST})
+    return render_printout(
+        request,
+        "voice/slips.html",
+        {"slips": shown, "paper": width, "post": request.POST},
+        discloses=named_on_slips(made),
+    )
 
 
 @page(verb="voice.record", get=False, post=True)

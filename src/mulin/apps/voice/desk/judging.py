@@ -8,6 +8,7 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.actions import judging as judging_actions
 from mulin.apps.voice.actions import matters as matter_actions
@@ -20,6 +21,7 @@ from mulin.apps.voice.forms.judging import SATISFIED, RungForm
 from mulin.apps.voice.matter_body import drawn
 from mulin.apps.voice.models import CallRequest, Evaluation, Voice
 from mulin.apps.voice.queries import voices
+from mulin.apps.voice.queries.disclosures import disclosed_by
 from mulin.apps.voice.queries.matters import ROWS
 from mulin.apps.voice.queries.ringing import in_turn, judged_today, recently_listed, to_ring
 from mulin.apps.voice.queries.staff import registered_as
@@ -44,7 +46,8 @@ def call_list(request: Request) -> HttpResponse:
     """Whom to ring: those who may judge now, and those a unit asks for."""
     viewer, now = request.viewer, timezone.now()
     to_ask = to_ring(viewer, now=now)
-    if file := saved(request, "等着评的", lambda: call_table(to_ask)):
+    discloses = disclosed_by(to_ask, gettext_noop("导出回访名单"), field="address")
+    if file := saved(request, "等着评的", lambda: call_table(to_ask), discloses=discloses):
         return file
     rows = Paginator(to_ask, ROWS).get_page(request.GET.get("page"))
     for row in rows:

@@ -18,7 +18,7 @@ from mulin.apps.voice.desk.intake import own_communities, save
 from mulin.apps.voice.desk.who_spoke import Unclear
 from mulin.apps.voice.forms import CodeForm, JudgeSheetForm, OwnSheetForm, PrintForm, SaySheetForm
 from mulin.apps.voice.models import Evaluation, Sheet, Voice
-from mulin.apps.voice.paper import carried_pdf, no_font, sheets_pdf
+from mulin.apps.voice.paper import carried_pdf, sheets_pdf
 from mulin.apps.voice.queries import sheets as queries
 from mulin.apps.voice.queries.from_speakers import from_speakers
 from mulin.apps.voice.queries.matters import (
@@ -36,7 +36,6 @@ from mulin.core.records.days import local_day
 from mulin.core.records.numbering import parse
 from mulin.core.refusals import Refusal
 from mulin.core.submit import status, submit
-from mulin.engines import typeset
 
 SHOWN = 20
 Reader = Callable[[Request, str], HttpResponse | None]
@@ -103,10 +102,7 @@ def print_sheets(request: Request) -> HttpResponse:
     made = sheets.print_sheets(
         form=data["which"], place=data["community"], copies=data["copies"], by=viewer, now=timezone.now()
     )
-    try:
-        return sheets_pdf(request, made)
-    except typeset.NoFont as reason:
-        return no_font(reason)
+    return sheets_pdf(request, made)
 
 
 def _say(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001

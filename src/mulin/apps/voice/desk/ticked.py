@@ -18,7 +18,7 @@ from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, ngettext, pgettext
+from django.utils.translation import gettext_lazy, gettext_noop, ngettext, pgettext
 
 from mulin.apps.voice.actions import answering, intake, joining
 from mulin.apps.voice.actions import matters as matter_actions
@@ -28,10 +28,12 @@ from mulin.apps.voice.forms import WordsForm
 from mulin.apps.voice.forms.ticked import AskAllForm, IntoForm, MergeAllForm
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import voices
+from mulin.apps.voice.queries.disclosures import disclosed_by
 from mulin.apps.voice.queries.matters import Filters, last_day, matters
 from mulin.apps.voice.queries.step import step
 from mulin.apps.voice.table import matter_table, waiting_table
 from mulin.core import gate
+from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.language import in_english
@@ -122,7 +124,9 @@ def _nothing(request: Request) -> HttpResponse:
     return redirect(_list(request))
 
 
-def _sheet(title: str, columns: dict[str, int], rows: Sequence[Any], lines: list[list[str]]) -> HttpResponse:
+def _sheet(
+    title: str, columns: dict[str, int], rows: Sequence[Any], lines: list[list[str]], discloses: Disclosure
+) -> HttpResponse:
     whole, homes = street(), {community_title(row.place_path) for row in rows}
     piece = typeset.ListSheet(
         title=title,
@@ -134,7 +138,7 @@ def _sheet(title: str, columns: dict[str, int], rows: Sequence[Any], lines: list
         lying=True,
         english=in_english(),
     )
-    return as_pdf("list", piece, file="ticked")
+    return as_pdf("list", piece, file="ticked", discloses=discloses)
 
 
 def _step(request: Request, chosen: Step | None, rows: Sequence[Any], lines: list[list[str]]) -> HttpResponse:
@@ -170,7 +174,8 @@ def of_pile(request: Request) -> HttpResponse:
     rows, what = list(found[:MOST]), request.GET.get("do", "")
     if not rows:
         return _nothing(request)
-    if file := saved(request, "等着处理的民声", lambda: waiting_table(found)):
+    discloses = disclosed_by(found, gettext_noop("导出等处理的民声"), field="words")
+    if file := saved(request, "等着处理的民声", lambda: waiting_table(found), discloses=discloses):
         return file
     if what == "open":
         return _as_one(rows)
@@ -179,7 +184,8 @@ def of_pile(request: Request) -> HttpResponse:
     ]
     if what == "print":
         columns = {_("台账号"): 4, _("说了什么"): 11, _("地方"): 3, _("时限"): 3}
-        return _sheet(_("等社区处理的民声"), columns, rows, lines)
+        discloses = disclosed_by(rows, gettext_noop("打印等处理的民声"), field="words")
+        return _sheet(_("等社区处理的民声"), columns, rows, lines, discloses)
     if what == "slips" and request.viewer.can_somewhere("voice.record"):
         unprinted = [row.thread.number for row in rows if row.slip_printed_at is None]
         context = {"lines": lines, "back": _list(request), "to_print": unprinted, "print_form": TokenForm()}
@@ -200,10 +206,10 @@ def of_matters(request: Request) -> HttpResponse:
     rows = list(found)
     if not rows:
         return _nothing(request)
-    if file := saved(request, "事项", lambda: matter_table(gate.visible(found, viewer, "export"))):
+    if file := saved(request, "事项", lambda: matter_table(gate.visible(found, viewer, "export")), discloses=NOBODY):
         return file
     lines = [_line(row) for row in rows]
     if what == "print":
         heads = (_("台账号"), pgettext("kind", "事项"), _("在哪里"), _("谁在办"), _("到哪一步"), _("时限"))
-        return _sheet(_("事项"), dict(zip(heads, (4, 6, 3, 4, 3, 3), strict=True)), rows, lines)
+        return _sheet(_("事项"), dict(zip(heads, (4, 6, 3, 4, 3, 3), strict=True)), rows, lines, NOBODY)
     return _step(request, ON_MATTERS.get(what), rows, lines)

@@ -14,6 +14,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.actions import answering, intake, joining, whereabouts
 from mulin.apps.voice.actions import matters as matter_actions
@@ -26,6 +27,7 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import categories, classes, paging, routes, voices
 from mulin.apps.voice.queries.alike import Alike, alike
 from mulin.apps.voice.queries.categories import Suggested
+from mulin.apps.voice.queries.disclosures import disclosed_by
 from mulin.apps.voice.queries.from_speakers import VOICES, from_her, from_speakers, in_public
 from mulin.apps.voice.queries.matters import (
     ROWS,
@@ -71,7 +73,8 @@ def pile(request: Request) -> HttpResponse:
     within = asked_place(request.GET.get("place", ""))
     heaps = Paginator(voices.pile(viewer, within, request.GET.get("sort", "")), ROWS).get_page(request.GET.get("page"))
     waiting = voices.waiting(viewer, within)
-    if file := saved(request, "等着处理的民声", lambda: waiting_table(waiting)):
+    discloses = disclosed_by(waiting, gettext_noop("导出等处理的民声"), field="words")
+    if file := saved(request, "等着处理的民声", lambda: waiting_table(waiting), discloses=discloses):
         return file
     oldest = waiting.in_bulk([heap["first"] for heap in heaps])
     rows = [(oldest[heap["first"]], heap["n"]) for heap in heaps if heap["first"] in oldest]

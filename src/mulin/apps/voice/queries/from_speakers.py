@@ -65,6 +65,7 @@ class FromSpeakers:
 
     spots: Sequence[Spot]
     added: Sequence[Added]
+    located: Sequence[str] = ()  # the numbers of the voices that the spots come from
 
     @property
     def pressing(self) -> bool:
@@ -174,7 +175,8 @@ def from_speakers(matter: Matter, *, staff: bool, voices: Sequence[Voice] | None
     added = sorted(
         _added({row.pk: row for row in rows}, matter, staff=staff), key=lambda one: (one.first, one.at), reverse=True
     )
-    return FromSpeakers(tuple(dict.fromkeys(_spots(row for row in rows if staff or row.for_unit))), added)
+    located = [row for row in rows if (staff or row.for_unit) and (row.where or row.spot or row.lat_e7)]
+    return FromSpeakers(tuple(dict.fromkeys(_spots(located))), added, [row.thread.number for row in located])
 
 
 def from_her(voice: Voice, matter: Matter | None) -> list[Added]:

@@ -7,8 +7,10 @@ from typing import Any
 from django.http import Http404, HttpResponse
 from django.shortcuts import get_object_or_404, render
 from django.utils import timezone, translation
+from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.models import Petition
+from mulin.apps.voice.queries.disclosures import disclosed_by
 from mulin.apps.voice.queries.petitions import letters
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
@@ -69,4 +71,5 @@ def letter(request: Request, number: str, order: int) -> HttpResponse:
         signature=[f"{one.sender}（盖章）"],
         large=in_large(voice.speaker_id),
     )
-    return as_pdf("letter", sheet, file=f"{number}-{order}")
+    discloses = disclosed_by([voice], gettext_noop("打印信访的告知书"), field="address")
+    return as_pdf("letter", sheet, file=f"{number}-{order}", discloses=discloses)

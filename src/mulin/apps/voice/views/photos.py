@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from django.http import Http404, HttpResponse
+from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.actions.photos import HERS
 from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries.disclosures import disclosed_by
 from mulin.core import gate
+from mulin.core.exports import as_download
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.records.attachments import folder
@@ -31,6 +34,7 @@ def photo(request: Request, uuid: str) -> HttpResponse:
         raise Http404
     response = HttpResponse((folder() / row.path).read_bytes(), content_type=row.content_type)
     if row.content_type != "image/jpeg":
-        response["Content-Disposition"] = f'attachment; filename="{row.uuid}.pdf"'
+        discloses = disclosed_by([voice], gettext_noop("下载交来的文件"), field="words")
+        as_download(response, f"{row.uuid}.pdf", discloses=discloses)
     response["Cache-Control"] = "private, no-store"
     return response

@@ -26,6 +26,7 @@ from mulin.apps.voice.queries.matters import (
 from mulin.apps.voice.queries.paging import Deep
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
+from mulin.core.exports import NOBODY, render_printout
 from mulin.core.gate import PASSER_BY
 from mulin.core.meetings.queries import course
 from mulin.core.notifications.follow_form import offer
@@ -119,7 +120,9 @@ def large(request: Request, number: str) -> HttpResponse:
     rows = Matter.objects.select_related(*WHOLE)
     matter = gate.get(rows, viewer, "print", thread__number=number)
     now = timezone.now()
-    return render(request, "voice/thread_large.html", {"matter_page": matter_page(matter, now=now), "now": now})
+    return render_printout(
+        request, "voice/thread_large.html", {"matter_page": matter_page(matter, now=now), "now": now}, discloses=NOBODY
+    )
 
 
 @page(everybody=True)

@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from uuid import UUID
 
 from django.db import connection, transaction
-from django.db.models import QuerySet
+from django.db.models import DateTimeField, QuerySet, UUIDField
 
 from mulin import canon
 from mulin.core.access.actions.acts import acting
@@ -23,6 +23,7 @@ CHAIN = "access"
 HOUR = timedelta(hours=1)
 LEAST = timedelta(days=184)  # six months, the longest they can be: Cybersecurity Law, article 23
 LOCK = 0x6D756C696E  # of this schema, shared by all who look and taken alone by who seals
+_INSERT = 'INSERT INTO access_look (subject, field, purpose, viewer, "at") VALUES (%s, %s, %s, %s, %s)'
 
 
 def _lock(*, alone: bool) -> None:
@@ -36,20 +37,27 @@ def _lock(*, alone: bool) -> None:
             cursor.execute(f"SELECT {function}(hashtextextended(current_schema(), %s))", [LOCK])
 
 
+def record_looks(*, subjects: Iterable[UUID], field: str, purpose: str, by: Viewer, now: datetime) -> None:
+    """Write one row for each person concerned; looking at oneself is not written down.
+
+    Writes no register entry: looks have a chain of their own. `purpose` is a set phrase ("上门前打电话"), never words
+    about the person.
+    """
+    key: UUIDField[UUID, UUID] = UUIDField()
+    shared = field, purpose, by.ref, DateTimeField().get_db_prep_save(now, connection)
+    rows = [(key.get_db_prep_save(subject, connection), *shared) for subject in subjects if str(subject) != by.person]
+    if rows:
+        with transaction.atomic(savepoint=False), connection.cursor() as cursor:
+            _lock(alone=False)
+            # Not `bulk_create`: on SQLite that sends a query for every 199 rows, and an export may name 50,000.
+            cursor.executemany(_INSERT, rows)
+
+
 @contextmanager
 def look(*, subjects: Iterable[UUID], field: str, purpose: str, by: Viewer, now: datetime) -> Iterator[None]:
-    """Read a sensitive field inside this: the look is kept if and only if the read succeeded.
-
-    One row per person concerned; looking at oneself is not written down. Writes no register entry: looks have a
-    chain of their own. `purpose` is a set phrase ("上门前打电话"), never words about the person.
-    """
+    """Read a sensitive field inside this: the look is kept if and only if the read succeeded."""
     with transaction.atomic():
-        _lock(alone=False)
-        Look.objects.bulk_create(
-            Look(subject=subject, field=field, purpose=purpose, viewer=by.ref, at=now)
-            for subject in subjects
-            if str(subject) != by.person
-        )
+        record_looks(subjects=subjects, field=field, purpose=purpose, by=by, now=now)
         yield
 
 

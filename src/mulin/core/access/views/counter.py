@@ -11,6 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.http import urlencode
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 from django.views.decorators.cache import never_cache
 from django.views.decorators.debug import sensitive_post_parameters
 
@@ -18,6 +19,7 @@ from mulin.core import gate
 from mulin.core.access import actions, paper, qr, queries, tokens
 from mulin.core.access.forms import IssueCardForm, OnceForm
 from mulin.core.access.models import Card
+from mulin.core.exports import NOBODY, Disclosure, render_printout
 from mulin.core.groups.models import Group
 from mulin.core.pages import Request, page
 from mulin.core.people.models import Person
@@ -57,7 +59,8 @@ def cards(request: Request, person: UUID) -> HttpResponse:
                 "pin": f"{issued.pin[:3]} {issued.pin[3:]}",
                 "qr": qr.svg(address, _("邻里卡的二维码")),
             }
-            return render(request, "access/card_paper.html", context)
+            discloses = Disclosure([holder.uuid], "name", gettext_noop("打印邻里卡"))
+            return render_printout(request, "access/card_paper.html", context, discloses=discloses)
     rows = [(row, tokens.grouped(row.number)) for row in queries.cards_of(holder)[:20]]
     return render(request, "access/cards.html", {"person": holder, "cards": rows, "form": form}, status=status(request))
 
@@ -71,9 +74,16 @@ def card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
     token, pin = request.POST.get("token", ""), tokens.read_pin(request.POST.get("pin", ""))
     if row.token_mac not in tokens.macs("card", token) or not tokens.is_pin(pin):
         raise Http404
+    discloses = Disclosure([row.person.uuid], "address", gettext_noop("打印邻里卡"))
     if what == "card":
-        return paper.pdf("card", "card", paper.card_piece(row, card_address(request, token)), row.person.place_path)
-    return paper.pdf("letter", "letter", paper.letter_piece(row, pin), row.person.place_path)
+        return paper.pdf(
+            "card",
+            "card",
+            paper.card_piece(row, card_address(request, token)),
+            row.person.place_path,
+            discloses=discloses,
+        )
+    return paper.pdf("letter", "letter", paper.letter_piece(row, pin), row.person.place_path, discloses=discloses)
 
 
 @page(verb="card.issue", get=False, post=True)
@@ -104,5 +114,5 @@ def unit_link(request: Request, group: UUID) -> HttpResponse:
             made = actions.make_unit_link(unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
             address = request.build_absolute_uri(reverse("access:link")) + "?" + urlencode({"t": made.token})
             context = {"unit": unit, "made": made, "address": address, "qr": qr.svg(address, _("进门链接的二维码"))}
-            return render(request, "access/link_paper.html", context)
+            return render_printout(request, "access/link_paper.html", context, discloses=NOBODY)
     return render(request, "access/unit_link.html", {"unit": unit, "form": form}, status=status(request))

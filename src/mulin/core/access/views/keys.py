@@ -17,6 +17,7 @@ from mulin.core import gate
 from mulin.core.access import actions
 from mulin.core.access.forms import KeyForm, OnceForm
 from mulin.core.access.models import ApiKey
+from mulin.core.exports import NOBODY, render_printout
 from mulin.core.pages import Request, page
 from mulin.core.places.models import Place
 from mulin.core.places.queries import street
@@ -47,7 +48,7 @@ def key_list(request: Request) -> HttpResponse:
             made = actions.make_key(
                 whole, name=data["name"], scope=data["scope"], by=viewer, now=timezone.now(), key=data["key"]
             )
-            return render(request, "access/key_paper.html", {"made": made})
+            return render_printout(request, "access/key_paper.html", {"made": made}, discloses=NOBODY)
     rows = gate.visible(ApiKey.objects.all(), viewer, "list").order_by(F("revoked_at").desc(nulls_first=True), "-pk")
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     context = {"page": shown, "form": form, "once": OnceForm()}

@@ -8,9 +8,11 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core.access import paper, rights_paper
+from mulin.core.exports import Disclosure
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people import actions, personal_data, queries
@@ -65,10 +67,11 @@ def my_copy(request: Request, form: str) -> HttpResponse:
     """Everything at once, as PDF or as a file for another program."""
     _viewer, person = _own(request)
     parts, now = personal_data.everything(person), timezone.now()
+    discloses = Disclosure([person.uuid], "everything", gettext_noop("打印给本人"))
     if form == "json":
-        return rights_paper.as_file(person, parts, now=now)
+        return rights_paper.as_file(person, parts, now=now, discloses=discloses)
     piece = rights_paper.copy_piece(person, parts, today=local_day(now))
-    return paper.pdf("my-data", "list", piece, person.place_path)
+    return paper.pdf("my-data", "list", piece, person.place_path, discloses=discloses)
 
 
 @page(signed_in=True, get=False, post=True)

@@ -11,7 +11,7 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
-from django.utils.translation import gettext, gettext_noop
+from django.utils.translation import gettext
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
@@ -55,8 +55,7 @@ def looks_sheet_for(request: Request, uuid: UUID) -> HttpResponse:
     """Printed at the counter, for who asks and has no telephone."""
     viewer, now = request.viewer, timezone.now()
     person = gate.get(Person.objects.all(), viewer, "read", uuid=uuid)
-    with actions.look(subjects=[person.uuid], field="looks", purpose=gettext_noop("打印给本人"), by=viewer, now=now):
-        return looks_paper.sheet(person, now=now)
+    return looks_paper.sheet(person, now=now)
 
 
 def _own(viewer: Viewer) -> QuerySet[RoleGrant]:

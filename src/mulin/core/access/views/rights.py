@@ -15,13 +15,14 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
 from mulin.core.access import paper, rights_paper
-from mulin.core.access.actions import look
 from mulin.core.access.naming import names
 from mulin.core.access.table import request_table
+from mulin.core.exports import Disclosure, render_printout, uuids_in
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.people import actions, personal_data, queries
@@ -42,7 +43,8 @@ Kind, State = DataRequest.Kind, DataRequest.State
 def requests(request: Request) -> HttpResponse:
     """What is asked for, what is open and what is late."""
     rows = queries.requests(request.viewer)
-    if file := saved(request, "资料申请", lambda: request_table(rows)):
+    discloses = Disclosure(uuids_in(rows, "person__uuid"), "request", gettext_noop("导出资料申请的名单"))
+    if file := saved(request, "资料申请", lambda: request_table(rows), discloses=discloses):
         return file
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     return render(request, "access/requests.html", {"page": shown, "today": local_day(timezone.now())})
@@ -199,15 +201,15 @@ def copy(request: Request, uuid: UUID, form: str = "html") -> HttpResponse:
     row, viewer, now = _row(request, uuid), request.viewer, timezone.now()
     if row.person is None or not _may_print(row, viewer, now):
         raise Http404
-    with look(subjects=[row.person.uuid], field="everything", purpose=row.thread.number, by=viewer, now=now):
-        parts = personal_data.everything(row.person)
+    parts = personal_data.everything(row.person)
+    discloses = Disclosure([row.person.uuid], "everything", row.thread.number)
     if form == "json":
-        return rights_paper.as_file(row.person, parts, now=now)
+        return rights_paper.as_file(row.person, parts, now=now, discloses=discloses)
     if form == "pdf":
         piece = rights_paper.copy_piece(row.person, parts, today=local_day(now))
-        return paper.pdf("copy", "list", piece, row.person.place_path)
+        return paper.pdf("copy", "list", piece, row.person.place_path, discloses=discloses)
     context = {"row": row, "person": row.person, "parts": parts, "today": local_day(now)}
-    return render(request, "access/copy.html", context)
+    return render_printout(request, "access/copy.html", context, discloses=discloses)
 
 
 @page(verb="people.edit")
@@ -219,4 +221,5 @@ def letter_pdf(request: Request, uuid: UUID) -> HttpResponse:
     if row.state == State.OPEN or forgotten or (row.kind == Kind.COPY and row.state == State.DONE):
         raise Http404
     piece = rights_paper.answer_piece(row, _result(row), today=local_day(timezone.now()))
-    return paper.pdf("answer", "letter", piece, row.place_path)
+    discloses = Disclosure([row.person.uuid if row.person else None], "request", row.thread.number)
+    return paper.pdf("answer", "letter", piece, row.place_path, discloses=discloses)

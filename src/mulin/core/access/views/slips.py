@@ -11,12 +11,14 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core.access.actions import slips as actions
 from mulin.core.access.forms import OnceForm
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.table import roles, where
+from mulin.core.exports import Disclosure, render_printout
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day
 from mulin.core.submit import press
@@ -42,7 +44,13 @@ def slips(request: Request) -> HttpResponse:
             key = form.cleaned_data["key"]
             given = actions.give_first_passwords(chosen[: actions.AT_ONCE], by=viewer, now=now, key=key)
             sheet = [_slip(request, login, first) for login, first in given]
-            return render(request, "access/slips_sheet.html", {"slips": sheet, "left": len(chosen) - len(given)})
+            discloses = Disclosure([login.uuid for login, _first in given], "login", gettext_noop("打印第一次的密码"))
+            return render_printout(
+                request,
+                "access/slips_sheet.html",
+                {"slips": sheet, "left": len(chosen) - len(given)},
+                discloses=discloses,
+            )
         messages.warning(request, _("没有要印的了。刚才的没印成，请在下面重印。"))
     return redirect("access:slips")
 

@@ -7,10 +7,12 @@ from uuid import UUID
 from django.contrib import messages
 from django.core.paginator import Paginator
 from django.db.models import QuerySet
+from django.db.models.functions import Coalesce
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
@@ -26,6 +28,7 @@ from mulin.core.access.forms import (
 from mulin.core.access.models import Card, Login, RoleGrant, SecondFactor
 from mulin.core.access.person_lookup import named
 from mulin.core.access.table import login_table, role_name, roles, where
+from mulin.core.exports import Disclosure, render_printout, uuids_in
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.pages import Request, page
@@ -62,11 +65,17 @@ def login_list(request: Request) -> HttpResponse:
         kind=data.get("kind", ""),
         closed=data.get("closed", False),
     )
-    if file := saved(request, "登录和角色", lambda: login_table(rows)):
+    discloses = Disclosure(uuids_in(rows, Coalesce("person__uuid", "uuid")), "login", gettext_noop("导出登录名单"))
+    if file := saved(request, "登录和角色", lambda: login_table(rows), discloses=discloses):
         return file
     shown = Paginator(rows, PAGE).get_page(request.GET.get("page"))
     lines = [{"login": row, "where": where(row), "roles": roles(row)} for row in shown]
     return render(request, "access/logins.html", {"page": shown, "lines": lines, "form": form})
+
+
+def _print_first_password(request: Request, login: Login, first: str) -> HttpResponse:
+    discloses = Disclosure([login.uuid], "login", gettext_noop("打印第一次的密码"))
+    return render_printout(request, "access/first_password.html", {"login": login, "first": first}, discloses=discloses)
 
 
 @page(verb="access.manage", post=True)
@@ -82,7 +91,7 @@ def new_login(request: Request, kind: str) -> HttpResponse:
     if form.is_valid():
         with submit(form):
             login, first = _open(form, viewer)
-            return render(request, "access/first_password.html", {"login": login, "first": first})
+            return _print_first_password(request, login, first)
     return render(request, "access/new_login.html", {"form": form, "kind": kind}, status=status(request))
 
 
@@ -199,7 +208,7 @@ def first_password(request: Request, login: UUID) -> HttpResponse:
         raise Http404
     with press(request):
         first = actions.give_first_password(row, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
-        return render(request, "access/first_password.html", {"login": row, "first": first})
+        return _print_first_password(request, row, first)
     return redirect("access:login", login=row.uuid)
 
 

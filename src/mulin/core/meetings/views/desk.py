@@ -14,6 +14,7 @@ from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Kind as GroupKind
 from mulin.core.meetings import actions, beforehand, queries, rules
@@ -42,7 +43,7 @@ def meetings(request: Request) -> HttpResponse:
     """The meetings of her places: wanted, called, held."""
     viewer = request.viewer
     rows = queries.meetings(viewer).filter(viewer.scope("meeting.call"))
-    if file := saved(request, "会议", lambda: meeting_table(rows)):
+    if file := saved(request, "会议", lambda: meeting_table(rows), discloses=NOBODY):
         return file
     context = {"page": Paginator(rows, ROWS).get_page(request.GET.get("page"))}
     return render(request, "meetings/desk_list.html", context)

@@ -12,7 +12,9 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
+from mulin.core.exports import Disclosure, uuids_in
 from mulin.core.gate import Viewer
 from mulin.core.groups import queries as groups
 from mulin.core.meetings import actions, queries, rules
@@ -57,7 +59,9 @@ def roll(request: Request, number: str) -> HttpResponse:
     """The list of those entitled, or of the representatives; found by name or door, pasted, or a whole group."""
     row, by, now = kept(request, number), request.viewer, timezone.now()
     state, words = queries.state(row), request.GET.get("q", "")[:120]
-    if file := saved(request, "应到名单", lambda: roll_table(queries.roll(row, by))):
+    listed = queries.roll(row, by)
+    discloses = Disclosure(uuids_in(listed, "person__uuid"), "address", gettext_noop("导出会议的应到名单"))
+    if file := saved(request, "应到名单", lambda: roll_table(listed), discloses=discloses):
         return file
     before = last_roll(row) if row.procedure else []
     form = EnlistForm(
@@ -81,7 +85,7 @@ def roll(request: Request, number: str) -> HttpResponse:
         "against": [
             one for one in queries.findings(state, "notice", now) if one.code in {"representatives", "affected"}
         ],
-        "page": Paginator(queries.roll(row, by), ROWS).get_page(request.GET.get("page")),
+        "page": Paginator(listed, ROWS).get_page(request.GET.get("page")),
         "open": state.phase in {rules.Phase.WANTED, rules.Phase.NOTICED, rules.Phase.INQUORATE},
     }
     return render(request, "meetings/roll.html", context, status=status(request))

@@ -1,0 +1,47 @@
+"""The middleware that writes every export of personal data to the access log."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from http import HTTPStatus
+
+from django.core.exceptions import ImproperlyConfigured
+from django.http.response import HttpResponseBase
+from django.utils import timezone
+
+from mulin.core.access.actions.looks import record_looks
+from mulin.core.exports import NOBODY, disclosure_of
+from mulin.core.pages import Request
+
+DOCUMENTS = ("application/pdf", "application/zip", "application/vnd.", "text/csv")  # beginnings of content types
+
+
+def _is_download(response: HttpResponseBase) -> bool:
+    return "Content-Disposition" in response or response.get("Content-Type", "").startswith(DOCUMENTS)
+
+
+class ExportLogMiddleware:
+    """Log whom a delivered export names. If that fails, or a download declares nothing, the file does not go out."""
+
+    def __init__(self, get_response: Callable[[Request], HttpResponseBase]) -> None:
+        self.get_response = get_response
+
+    def __call__(self, request: Request) -> HttpResponseBase:
+        """Pass the request on, then read the declaration of its response."""
+        response = self.get_response(request)
+        if response.status_code != HTTPStatus.OK:
+            return response
+        declared = disclosure_of(response)
+        if declared is None:
+            if _is_download(response):
+                raise ImproperlyConfigured("A download must declare whom it names; see mulin.core.exports.")
+        # Whoever is not signed in gets personal data only with a slip, which makes it her own.
+        elif declared is not NOBODY and request.method != "HEAD" and request.viewer.ref:
+            record_looks(
+                subjects=dict.fromkeys(filter(None, declared.people)),
+                field=declared.field,
+                purpose=declared.purpose,
+                by=request.viewer,
+                now=timezone.now(),
+            )
+        return response

@@ -1,0 +1,168 @@
+"""Every export declares whom it names, and each of them can read in the access log who exported it."""
+
+from __future__ import annotations
+
+import ast
+from pathlib import Path
+
+import pytest
+from django.core.exceptions import ImproperlyConfigured
+from django.db import connection
+from django.http import HttpResponse
+from django.test import Client, RequestFactory
+from django.test.utils import CaptureQueriesContext
+from django.utils import timezone
+
+import mulin
+from mulin.apps.voice.actions import answering, intake, matters
+from mulin.core.access import actions as access
+from mulin.core.access.export_log import ExportLogMiddleware
+from mulin.core.access.models import Login, Look
+from mulin.core.access.naming import fields
+from mulin.core.gate import SYSTEM
+from mulin.core.people.models import Person
+from mulin.core.records import checks
+from tests.browsers import signed_in
+from tests.world import NOON, World, build
+
+SOURCE = Path(mulin.__file__).parent
+
+
+@pytest.fixture
+def world(db: None) -> World:
+    return build()
+
+
+@pytest.fixture(scope="module")
+def sources() -> dict[str, str]:
+    return {path.relative_to(SOURCE).as_posix(): path.read_text(encoding="utf-8") for path in SOURCE.rglob("*.py")}
+
+
+def calls_of(name: str, text: str) -> list[ast.Call]:
+    nodes = ast.walk(ast.parse(text)) if f"{name}(" in text else ()
+    return [node for node in nodes if isinstance(node, ast.Call) and getattr(node.func, "id", "") == name]
+
+
+def logged() -> list[tuple[object, str, str]]:
+    return list(Look.objects.order_by("pk").values_list("subject", "field", "purpose"))
+
+
+def test_downloads_are_made_only_by_the_function_that_takes_a_declaration(sources: dict[str, str]) -> None:
+    makers = {name for name, text in sources.items() if "Content-Disposition" in text or "as_attachment" in text}
+    assert makers == {"core/exports.py", "core/access/export_log.py"}
+
+
+def test_pages_to_print_are_rendered_only_with_a_declaration(sources: dict[str, str]) -> None:
+    printouts = [
+        path.as_posix().rpartition("/templates/")[2]
+        for path in SOURCE.rglob("*.html")
+        if 'extends "plain.html"' in path.read_text(encoding="utf-8")
+    ]
+    assert "voice/slips.html" in printouts
+    declared = " ".join(ast.unparse(call) for text in sources.values() for call in calls_of("render_printout", text))
+    everything = " ".join(sources.values())
+    assert [name for name in printouts if everything.count(f'"{name}"') != declared.count(f"'{name}'")] == []
+
+
+def test_every_declared_field_has_a_name_that_residents_understand(sources: dict[str, str]) -> None:
+    given = [call.args[1] for text in sources.values() for call in calls_of("Disclosure", text)]
+    used = {node.value for node in given if isinstance(node, ast.Constant)}
+    assert "resident" in used
+    assert used - set(fields()) == {""}
+
+
+@pytest.mark.parametrize(
+    "headers",
+    [
+        {"Content-Disposition": 'attachment; filename="people.txt"'},
+        {"Content-Type": "application/pdf"},
+        {"Content-Type": "text/csv; charset=utf-8"},
+        {"Content-Type": "application/vnd.openxmlformats-officedocument.wordprocessingml.document"},
+    ],
+)
+def test_a_download_that_declares_nothing_is_not_delivered(headers: dict[str, str], rf: RequestFactory) -> None:
+    middleware = ExportLogMiddleware(lambda _request: HttpResponse("王桂芳", headers=headers))
+    with pytest.raises(ImproperlyConfigured, match="must declare whom it names"):
+        middleware(rf.get("/"))
+
+
+def test_a_resident_reads_who_exported_the_list_with_her_name(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    worker.get("/desk/people/")
+    worker.head("/desk/people/?save=csv")
+    signed_in("yx-worker", "worker", world.yx).get("/desk/people/?save=csv")
+    assert logged() == []
+
+    assert "李志强" not in worker.get("/desk/people/?q=王桂芳&save=csv").text
+    assert logged() == [(world.wang.uuid, "resident", "导出居民名单")]
+    assert Look.objects.get().viewer == world.worker.ref
+
+    her, card = Client(), access.issue_card(world.wang, by=SYSTEM, now=timezone.now())
+    her.post("/card/", {"number": card.card.number, "pin": card.pin})
+    assert "看了姓名、门牌和出生年份，为了导出居民名单" in her.get("/in/looks/").text
+
+
+def test_logging_an_export_takes_the_same_queries_for_any_number_of_rows(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    worker.get("/desk/people/")
+    with CaptureQueriesContext(connection) as few:
+        worker.get("/desk/people/?save=xlsx")
+    queries = len(few)
+    Person.objects.bulk_create(
+        Person(name=f"邻居{n}", name_key=f"邻居{n}", place=world.door, place_path=world.door.path, added_at=NOON)
+        for n in range(450)
+    )
+    with CaptureQueriesContext(connection) as many:
+        worker.get("/desk/people/?save=xlsx")
+    assert len(many) == queries
+    assert Look.objects.count() == 2 + 452
+    assert Look.objects.filter(subject=world.li.uuid).count() == 2
+
+
+@pytest.mark.usefixtures("_unset_paper")
+def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
+    acting = {"by": world.worker, "now": timezone.now()}
+    said = [(world.wang, "灯不亮"), (world.wang, "门坏了"), (world.li, "水管漏")]
+    first, second, judged = (
+        intake.record(
+            words=words, channel="counter", place=world.door, speaker=intake.Speaker(person=person), **acting
+        ).voice.thread.number
+        for person, words in said
+    )
+    wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
+    matters.open_matter(number=judged, ask=world.property, **wording, **acting)
+    answering.explain(number=judged, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now())
+    wang, li, worker = world.wang.uuid, world.li.uuid, signed_in("gh-worker", "worker", world.gh)
+    slips = {"number": [first, second], "key": "run"}
+    cases = [
+        ("/desk/voices/?save=csv", None, [(wang, "words", "导出等处理的民声")]),
+        (f"/desk/voices/?n={first}&save=xlsx", None, [(wang, "words", "导出等处理的民声")]),
+        (f"/desk/voices/?n={first}&do=print", None, [(wang, "words", "打印等处理的民声")]),
+        ("/desk/calls/?save=csv", None, [(li, "address", "导出回访名单")]),
+        ("/desk/slips/", slips, [(wang, "address", "打印民声回执")]),
+        ("/desk/slips/", {**slips, "as": "pdf"}, [(wang, "address", "打印民声回执")]),
+        ("/desk/matters/?save=csv", None, []),
+        ("/desk/matters.json", None, []),
+    ]
+    for path, sent, expected in cases:
+        before = len(logged())
+        assert (worker.post(path, sent) if sent else worker.get(path)).status_code == 200, path
+        assert logged()[before:] == expected, path
+    assert list(checks.findings()) == []
+
+
+def test_staff_read_who_exported_the_list_of_logins(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    Login.objects.filter(username="gh-worker").update(place=world.gh)
+    assert "gh-worker" in signed_in("office-1", "steward", world.street).get("/desk/logins/?save=csv").text
+    assert "看了登录名和角色，为了导出登录名单" in worker.get("/in/looks/").text
+
+
+def test_saving_the_waiting_voices_takes_the_same_queries_for_any_number_of_rows(world: World) -> None:
+    worker, counts = signed_in("gh-worker", "worker", world.gh), []
+    for words in ("灯不亮", "门坏了", "水管漏"):
+        intake.record(by=world.worker, now=timezone.now(), words=words, channel="counter", place=world.door)
+        with CaptureQueriesContext(connection) as sent:
+            assert words in worker.get("/desk/voices/?save=csv").text
+        counts.append(len(sent))
+    assert counts[1] == counts[2]  # the first request also fills caches
