@@ -6,8 +6,10 @@ from mulin.apps.sharing.models import Copy, Item
 from mulin.project.imports import history, undoing
 from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
+from mulin.project.imports.models import Import
 from mulin.project.spreadsheet import read
 from tests.apps.sharing.shelves import Town, sound
+from tests.project.imports import answering
 
 LIST = """题名,责任者,出版日期,ISBN,索书号,条码号,册数
 《红楼梦》,曹雪芹,1996.12,7-02-000220-X,I242.4/1,0001,
@@ -41,3 +43,27 @@ def test_broken_rows_are_named_nothing_comes_twice_and_what_is_lent_stays(town: 
     undoing.undo(source, by=town.world.worker, now=town.now)
     assert (list(Copy.objects.all()), list(Item.objects.all())) == ([lent], [lent.item])
     assert sound()
+
+
+def test_lost_and_withdrawn_copies_come_in_as_such_once_and_are_taken_back(town: Town) -> None:
+    head, by = "书名,条码,册数,馆藏状态\n", town.world.worker
+    answering.bring("books", f"{head}老街,B101,,在馆\n新街,B102,,在馆\n小巷,,2,在馆\n", by=by)
+    town.lend(Copy.objects.get(barcode="B102"), town.world.wang)
+    rows = "老街,B101,,丢失\n新街,B102,,丢失\n小巷,,1,丢失\n河边,,2,剔旧\n河边,,1,在馆\n山上,,3,丢失1本\n"
+    answers = {"state:馆藏状态:丢失": "lost", "state:馆藏状态:剔旧": "withdrawn"}
+    ended = Copy.objects.exclude(state="kept").order_by("pk").values_list("item__title", "state")
+    *counts, lent, which, some = answering.bring("books", head + rows, answers, by=by)
+    assert (counts, "借出去了" in lent, "哪一册" in which, "其中几册" in some) == ([2, 1, 0], True, True, True)
+    assert list(ended.all()) == [("老街", "lost"), ("河边", "withdrawn"), ("河边", "withdrawn")]
+    assert answering.bring("books", head + rows, answers, by=by)[:3] == (0, 0, 3)
+    undoing.undo(Import.objects.get(changed=1), by=by, now=town.now)
+    assert (list(ended.all()), Copy.objects.count()) == ([], 4)
+    assert sound()
+
+
+def test_a_second_list_that_counts_from_one_gets_new_labels(town: Town) -> None:
+    second, by = "登录号,书名\n001,河边\n002,山上\n", town.world.worker
+    answering.bring("books", "登录号,书名\n001,老街\n002,新街\n", by=by)
+    assert (answering.bring("books", second, by=by), answering.bring("books", second, by=by)) == ((2, 0, 0), (0, 0, 2))
+    assert (Copy.objects.get(barcode="001").item.title, Copy.objects.count()) == ("老街", 4)
+    assert answering.bring("books", "登录号,书名\n1,湖心\n2,桥头\n", by=by) == (2, 0, 0)

@@ -159,8 +159,8 @@ class Town:
         job = PeopleImport(by=SYSTEM, now=self.now, community=self.place(community))
         answers, meant = list[Answer](), Residents.meant
 
-        def heard(residents: Residents, said: Said) -> Answer:
-            answers.append(meant(residents, said))
+        def heard(residents: Residents, said: Said, *, gone: bool) -> Answer:
+            answers.append(meant(residents, said, gone=gone))
             return answers[-1]
 
         last = max(Person.records.values_list("pk", flat=True), default=0)

@@ -259,7 +259,7 @@ def test_death_is_read_in_a_longer_remark_and_in_a_column_of_its_own(town: Stree
     gone = ["2025年3月去世，已销户,,", "已去世（2024）,,", "已搬至杭州,,", ",是,", ",,2025-03-01"]
     rows = [*gone, "老伴，2020年去世,否,无", "注销了低保,,"]
     plan = run("姓名,备注,是否死亡,迁出日期\n" + "".join(f"孙{at},{row}\n" for at, row in enumerate(rows)), town.gh)
-    assert [rows[one.line - 2] for one in plan.problems if "已经离开的人" in one.what] == gone
+    assert [rows[one.line - 2] for one in plan.problems if "这一行写着" in one.what] == gone
 
 
 def test_what_cannot_be_meant_as_it_stands_is_sent_back(town: Street) -> None:

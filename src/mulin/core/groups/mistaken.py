@@ -1,4 +1,4 @@
-"""Removing groups that were entered by mistake. Writes no register entry: no thread runs through a group."""
+"""Taking back groups that were entered or ended by mistake. Writes no register entry: no thread runs through one."""
 
 from __future__ import annotations
 
@@ -23,3 +23,9 @@ def remove_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) -> dict
         Group.objects.filter(pk__in=[group.pk for group in groups if group.pk not in stay]).delete()
         NAMES.changed()
     return stay
+
+
+def reopen_group(*, group: Group, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+    """Take back that a group was dissolved. Memberships and offices that ended with it stay ended."""
+    need_at(by, "places.edit", group.place_path)
+    Group.objects.filter(pk=group.pk).update(ended_on=None)

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from datetime import datetime
 
 from django.db.models import Count
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.cataloguing import MOST_COPIES, Facts, Line, add_many
-from mulin.apps.sharing.models import Copy, Station
+from mulin.apps.sharing.actions.cataloguing import MOST_COPIES, Facts, Line, add_many, change_copy
+from mulin.apps.sharing.models import LIVE, Copy, Station
 from mulin.apps.sharing.queries import stations
 from mulin.apps.sharing.rules import classes, codes
 from mulin.core import typed
@@ -22,7 +23,11 @@ from mulin.project.imports.fields import BOOKS, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.row_numbers import compare_names, find_row_numbers
+from mulin.project.imports.states import ENDED, ENDED_WORDS
 from mulin.project.spreadsheet import Sheet
+
+ENDINGS = (Copy.State.LOST, Copy.State.WITHDRAWN, Copy.State.BROKEN)
+_SOME = re.compile(r"[\d一两二三四五六七八九十]\s*[本册]|部分|其中")  # 丢失1本
 
 
 class BooksImport:
@@ -38,6 +43,8 @@ class BooksImport:
         self._lines: list[Line] = []
         self._labelled: dict[tuple[int, str], tuple[str, int]] = {}  # title, and line of the list (0: listed before)
         self._there = Counter[tuple[int, str]]()
+        self._ended = Counter[tuple[int, str, str]]()  # of these, the lost, withdrawn and broken ones, by state
+        self._changing: list[tuple[Copy, str]] = []
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Every mistake of the list."""
@@ -46,24 +53,28 @@ class BooksImport:
         self._labelled = {(home, code): (title, 0) for home, code, title in listed}
         counts = copies.values_list("home", "item__key").annotate(Count("pk"))
         self._there = Counter({(home, key): count for home, key, count in counts})
+        ended = copies.filter(state__in=ENDINGS).values_list("home", "item__key", "state").annotate(Count("pk"))
+        self._ended = Counter({(home, key, state): count for home, key, state, count in ended})
+        self._listed_before, self._changing = set(self._there), []
         self._row_numbers = self._find_foreign_numbers(sheet, mapped)
         plan = walk(sheet, BOOKS, mapped, self._take, progress)
         if self._row_numbers:
-            said = _("“%(column)s”只是行号，和登记过的书重了号，没有当作条码。这些书会得到新的条码，过后打印标签。")
+            said = _("“%(column)s”只是这份表的行号，没有当作条码。这些书会得到新的条码，过后打印标签。")
             plan.notes.append(said % {"column": sheet.head[mapped["barcode"]]})
         return plan
 
     def _find_foreign_numbers(self, sheet: Sheet, mapped: Mapped) -> set[str]:
-        """Barcodes that count the rows from 1, where an earlier list gave the same numbers to other books."""
-        lines = sheet.lines if "barcode" in mapped else ()
-        titles = {line.cells[mapped["barcode"]].text: name_key(line.cells[mapped["title"]].text) for line in lines}
+        """Numbers that count the rows from 1, if too short for barcodes or given to other books already."""
+        lines = reversed(sheet.lines) if "barcode" in mapped else ()  # of two rows with one number, the first has it
+        cells = ((line.cells[mapped["barcode"]], line.cells[mapped["title"]]) for line in lines)
+        titles = {code.text: name_key(codes.title(title.text)) for code, title in cells}
         numbers = {number for number in find_row_numbers(titles) if number.isdecimal()}
         if 1 not in map(int, numbers):
             return set()
         homes = {one.pk for one in self._stations if not self._community or one.place_path == self._community.path}
         known = self._labelled.items()
         stored = {code: name_key(title) for (home, code), (title, _line) in known if code in numbers and home in homes}
-        return numbers if compare_names(titles, stored).is_another_list else set()
+        return numbers if {"1", "2"} <= numbers or compare_names(titles, stored).is_another_list else set()
 
     def _station(self, text: str) -> Station:
         if text:
@@ -95,30 +106,61 @@ class BooksImport:
         if code and code != facts.isbn:  # some lists call the ISBN the barcode
             if count != 1:
                 raise Wrong("count", _("一个条码只能登记一件。有好几件，条码请空着。"))
-            return self._one(Line(facts, station, code), row.line)
+            return self._one(Line(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row)
+        if row.text(ENDED):
+            return self._take_ended(Line(facts, station, state=row.text(ENDED)), count, row)
         known = (station.pk, facts.key(station))
         new = max(0, count - self._there[known])
         self._there[known] -= count - new
         self._lines += [Line(facts, station)] * new
         return "new" if new else "same"
 
-    def _one(self, line: Line, number: int) -> str:
+    def _take_ended(self, line: Line, count: int, row: Row) -> str:
+        """Copies without barcodes that are lost, withdrawn or broken."""
+        if count > 1 and _SOME.search(row.text(ENDED_WORDS)):
+            said = _("“%(text)s”说的是其中几册。请把这几册另写一行。")
+            raise Wrong("count", said % {"text": row.text(ENDED_WORDS)[:20]})
+        known = (line.station.pk, line.facts.key(line.station))
+        if known not in self._listed_before:
+            self._lines += [line] * count
+            return "new"
+        if self._ended[*known, line.state] < count:
+            raise Wrong("barcode", _("这种书已经登记了，看不出说的是哪一册。请写上条码。"))
+        self._ended[*known, line.state] -= count
+        self._there[known] = max(0, self._there[known] - count)
+        return "same"
+
+    def _end_copy(self, line: Line, row: Row) -> str:
+        """Note the new state of a copy that is listed already."""
+        copy = Copy.objects.filter(home=line.station, barcode=line.barcode).select_related("home").earliest("pk")
+        if copy.state == line.state:
+            return "same"
+        if copy.state == Copy.State.TRAVELLING or copy.loans.filter(state__in=LIVE).exists():
+            raise Wrong("barcode", _("这一册借出去了、留给了别人或者在书箱里。请在“借和还”里办。"))
+        row.change(line.facts.title, line.barcode, copy.get_state_display(), Copy.State(line.state).label)
+        self._changing.append((copy, line.state))
+        return "changed"
+
+    def _one(self, line: Line, row: Row) -> str:
         known = (line.station.pk, line.barcode)
         title, earlier = self._labelled.get(known, ("", 0))
         if earlier:
             raise Wrong("barcode", _("和第 %(line)s 行是同一个条码。") % {"line": earlier})
         if title and name_key(title) != name_key(line.facts.title):
             raise Wrong("barcode", _("这个条码已经是《%(title)s》的。") % {"title": title})
-        self._labelled[known] = (line.facts.title, number)
+        self._labelled[known] = (line.facts.title, row.line)
         if title:
             counted = (line.station.pk, line.facts.key(line.station))
             self._there[counted] = max(0, self._there[counted] - 1)
-            return "same"
+            return self._end_copy(line, row) if row.text(ENDED) else "same"
         self._lines.append(line)
         return "new"
 
     def write(self, journal: Journal) -> None:
         """Write what was checked, all of it or nothing."""
+        journal.changing(Copy, [copy.pk for copy, _state in self._changing])
+        for copy, state in self._changing:
+            change_copy(copy=copy, state=state, barcode=copy.barcode, by=self._by, now=self._now)
         items, copies = add_many(lines=self._lines, by=self._by, now=self._now)
         journal.made([*items, *copies])
 

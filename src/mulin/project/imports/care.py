@@ -15,10 +15,10 @@ from typing import Any
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions import needing
+from mulin.apps.care.actions import leaving, needing
 from mulin.apps.care.actions.needing import Needed, Offer
 from mulin.apps.care.forms.needing import HALF, WORDING
-from mulin.apps.care.models import Assessment, Helper
+from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RHYTHMS, RISKS, SLOTS, TIPS, join
 from mulin.core import typed
 from mulin.core.gate import Viewer
@@ -28,10 +28,11 @@ from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key
 from mulin.core.records.days import local_day
 from mulin.core.typed import arabic, plain
-from mulin.project.imports.fields import HELPERS, HOMES, Field, Mapped
+from mulin.project.imports.fields import HELPERS, HOMES, PEOPLE, Field, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.residents import Residents
+from mulin.project.imports.states import ENDED
 from mulin.project.imports.who import Reader
 from mulin.project.spreadsheet import Sheet
 
@@ -88,6 +89,7 @@ class _Listed(ABC):
 
     fields: tuple[Field, ...]
     coded: Mapping[str, Mapping[Any, Any]]
+    pair_side: str  # the lookup from a pair to the person of a row
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._today = by, now, local_day(now)
@@ -96,22 +98,42 @@ class _Listed(ABC):
         self._living = Person.objects.filter(left_on=None).in_bulk()
         self._rows: list[tuple[Person, Any]] = []
         self._taken: set[int] = set()
+        self._ending: list[Person] = []
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Every mistake of the list."""
-        self._rows, self._taken = [], set()
+        self._rows, self._taken, self._ending = [], set(), []
         self._residents = Residents(self._reader.survey(sheet, mapped))
-        return walk(sheet, self.fields, mapped, self._take, progress)
+        return walk(sheet, self.fields, mapped, self._take_row, progress)
+
+    def _take_row(self, row: Row) -> str:
+        if not row.text(ENDED):
+            return self._take(row)
+        for code in row.faults.keys() - {one.code for one in PEOPLE}:  # only who she is matters now
+            del row.faults[code]
+        person = self._person(row)
+        if person is None or not self._is_current(person):
+            return "same"
+        if Pair.objects.filter(**{self.pair_side: person}, state__in=OPEN).exists():
+            raise Wrong("name", _("这一位还结着对。请在“帮扶”里办，好让另一方有人接着管。"))
+        if Helper.objects.filter(person=person).exclude(photo=None).exists() and self.fields is HELPERS:
+            raise Wrong("name", _("这一位放了照片，结束以后照片找不回来。请在“帮扶”里办。"))
+        row.change(person.name, _("帮扶"), "", _("结束了"))
+        self._taken.add(person.pk)
+        self._ending.append(person)
+        return "changed"
 
     def _person(self, row: Row) -> Person | None:
         someone = self._reader.read(row)
         if someone is None:
             return None
-        answer = self._residents.meant(someone.said)
+        answer = self._residents.meant(someone.said, gone=bool(row.text(ENDED)))
         if answer.ask:
             asked = self._residents.question(answer, someone.name, self._reader)
             raise Wrong("door" if answer.why == Why.SEVERAL else "name", asked)
         person = self._living.get(answer.person.pk) if answer.person else None
+        if person is None and row.text(ENDED):
+            return None
         if person is None:
             raise Wrong("name", _("没有登记这位居民。请先登记，或者核对名字和门牌。"))
         self._reader.need(person.place_path)
@@ -127,7 +149,11 @@ class _Listed(ABC):
         return row.read(name, [], self._words[name].several, row.text(name))
 
     def _listed(self) -> list[int]:
-        return [person.pk for person, _said in self._rows]
+        return [person.pk for person in (*self._ending, *(person for person, _said in self._rows))]
+
+    @abstractmethod
+    def _is_current(self, person: Person) -> bool:
+        """Whether there is something of hers that can end."""
 
     @abstractmethod
     def _take(self, row: Row) -> str:
@@ -137,7 +163,7 @@ class _Listed(ABC):
 class HelpersImport(_Listed):
     """Checks the roll of a team, then writes down that all of them help."""
 
-    fields = HELPERS
+    fields, pair_side = HELPERS, "helper__person"
     coded = MappingProxyType(
         {
             "kind": dict(Helper.Kind.choices),
@@ -152,6 +178,9 @@ class HelpersImport(_Listed):
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         super().__init__(by=by, now=now, community=community)
         self._helpers = {row.person_id: row for row in Helper.objects.filter(left_at=None)}
+
+    def _is_current(self, person: Person) -> bool:
+        return person.pk in self._helpers
 
     def _take(self, row: Row) -> str:
         person = row.read("name", None, self._person, row)
@@ -173,6 +202,8 @@ class HelpersImport(_Listed):
     def write(self, journal: Journal) -> None:
         """Write what was checked."""
         journal.changing(Helper, Helper.objects.filter(person__in=self._listed()).values_list("pk", flat=True))
+        for person in self._ending:
+            leaving.leave(helper=self._helpers[person.pk], by=self._by, now=self._now)
         journal.made(needing.enlist_many(listed=self._rows, by=self._by, now=self._now))
 
 
@@ -185,7 +216,7 @@ def _same(row: Helper, said: Offer) -> bool:
 class HomesImport(_Listed):
     """Checks a stack of forms that were signed at home, then writes down what each of them needs."""
 
-    fields = HOMES
+    fields, pair_side = HOMES, "person"
     coded = MappingProxyType({"needs": NEEDS, "risk": RISKS, "every": RHYTHMS, "tips": TIPS, "slots": SLOTS})
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
@@ -193,6 +224,9 @@ class HomesImport(_Listed):
         standing = Assessment.objects.filter(ended_at=None)
         columns = ("person", "needs", "risk", "every", "tips", "slots", "expires_on")
         self._standing = {person: facts for person, *facts in standing.values_list(*columns)}
+
+    def _is_current(self, person: Person) -> bool:
+        return person.pk in self._standing
 
     def _take(self, row: Row) -> str:
         person = row.read("name", None, self._person, row)
@@ -218,6 +252,8 @@ class HomesImport(_Listed):
         """Write what was checked."""
         standing = Assessment.objects.filter(person__in=self._listed(), ended_at=None)
         journal.changing(Assessment, standing.values_list("pk", flat=True))
+        for person in self._ending:
+            leaving.needs_nobody(person=person, by=self._by, now=self._now)
         journal.made(needing.assess_many(listed=self._rows, wording=str(WORDING), by=self._by, now=self._now))
 
 

@@ -34,8 +34,7 @@ _ENDINGS = {  # these say what a thing is whatever stands before them: 机动地
     Kind.OTHER: "[路桥渠]$",
 }
 _BROAD = "(?:非?经营性|资源性|固定|公益性)(?:资产)?"  # the accountant's classes, which do not say what a thing is
-_STATES = {
-    State.GONE: "已?(?:处置|报废|拆除|出售|核销|征收)",
+USES = {  # the words for an asset that is gone are in `state_words.py`
     State.IDLE: "闲置|空置|空闲|未出租|待租|未使用",
     State.LET: "已?(?:出租|发包|承包|租赁|租出)中?|在租",
     State.USED: "自用|在用|使用中?|自营|正常(?:使用)?",
@@ -76,7 +75,9 @@ def kind(text: str, name: str) -> str:
 @lru_cache(maxsize=64)
 def state(text: str) -> str:
     """How it is used."""
-    return _one_of(text, {code.value: pattern for code, pattern in _STATES.items()}, State.choices)
+    return _one_of(
+        text, {State.GONE.value: "(?!)", **{code.value: words for code, words in USES.items()}}, State.choices
+    )
 
 
 @lru_cache(maxsize=64)  # a column repeats a few words

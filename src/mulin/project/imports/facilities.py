@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.facilities import Facts, change_facility, read_in
+from mulin.apps.nearby.actions.facilities import Facts, change_facility, close_facility, read_in
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import phone as phones
 from mulin.core.places.actions import clean_name
@@ -26,6 +26,7 @@ from mulin.project.imports.fields import FACILITIES, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.points import read_point
+from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
 
 _WHEELS = {
@@ -79,13 +80,16 @@ class FacilitiesImport:
             self._needs |= {name_key(text): need.code for text in (need.code, need.name, need.name_en) if text}
         rows = Facility.objects.filter(ends_on=None)
         self._known = {(row.place_path, row.need, name_key(row.name)): row for row in rows}
+        closed = Facility.objects.exclude(ends_on=None).values_list("place_path", "need", "name")
+        self._closed = {(path, need, name_key(name)) for path, need, name in closed}
+        self._closing: list[Facility] = []
         self._new: list[Facility] = []
         self._changed: list[tuple[Facility, Facts]] = []
         self._seen: set[tuple[str, str, str]] = set()
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Every mistake of the list."""
-        self._new, self._changed, self._seen = [], [], set()
+        self._new, self._changed, self._closing, self._seen = [], [], [], set()
         return walk(sheet, FACILITIES, mapped, self._take, progress)
 
     def _need(self, text: str) -> str:
@@ -127,6 +131,12 @@ class FacilitiesImport:
             raise Wrong("name", _("和前面一行重复了。"))
         self._seen.add(key)
         before = self._known.get(key)
+        if row.text(ENDED) and before:
+            row.change(before.name, _("开放时间"), before.hours, _("已经关了"))
+            self._closing.append(before)
+            return "changed"
+        if row.text(ENDED) and key in self._closed:
+            return "same"
         said = Facts(
             need=need,
             name=name,
@@ -142,7 +152,9 @@ class FacilitiesImport:
             checked_on=before.checked_on if before else None,
         )
         if before is None:
-            self._new.append(Facility(**vars(said), starts_on=local_day(self._now)))
+            today = local_day(self._now)
+            ends_on = today - timedelta(days=1) if row.text(ENDED) else None  # its last day: today it is not there
+            self._new.append(Facility(**vars(said), starts_on=ends_on or today, ends_on=ends_on))
             return "new"
         if all(getattr(before, field) == value for field, value in vars(said).items()):
             return "same"
@@ -155,7 +167,9 @@ class FacilitiesImport:
         for row in self._new:
             new[row.place_path].append(row)
         with transaction.atomic():
-            journal.changing(Facility, [old.pk for old, _said in self._changed])
+            journal.changing(Facility, [old.pk for old in (*self._closing, *(old for old, _said in self._changed))])
+            for facility in self._closing:
+                close_facility(facility=facility, by=self._by, now=self._now)
             for path, rows in new.items():
                 read_in(rows=rows, source=SOURCE, place_path=path, by=self._by, now=self._now)
             journal.made(self._new)

@@ -23,7 +23,7 @@ _HINT = re.compile(r"(?:（写法：| \(what to write: ).*", re.DOTALL)
 _SIGNS = re.compile(r"[*＊★※:：/、\s]+")
 # What forms put around a head: "2. 您的手机号 必填"
 _DECORATION = re.compile(r"^[*＊★※\s]*(?:\d{1,2}\s*[.、．]\s*)?(?:请(?:填写|输入))?(?:您的)?|[-—]?[必选]填项?[*＊\s]*$")
-_NOTHING = frozenset((
+NOTHING = frozenset((
     "-", "--", "—", "——", "－", "/", "\\", "无", "暂无", "没有", "不详", "未知", "不清楚",
     "n/a", "na", "nan", "null", "none",
 ))  # fmt: skip
@@ -64,7 +64,7 @@ class Field:
 
     def cell(self, cell: Cell) -> Cell:
         """A cell as this field reads it: empty where it says so, 3-12 again where its format proves that."""
-        if self.may_lack and not self.required and cell.text.lower() in _NOTHING:
+        if self.may_lack and not self.required and cell.text.lower() in NOTHING:
             return cell._replace(text="", number=False, date=False)
         if self.numbered and cell.text.endswith(".0") and cell.text[:-2].isdecimal():  # 88 among decimals
             return cell._replace(text=cell.text[:-2])
@@ -173,6 +173,7 @@ _WORDS = (
 _TIMES = (
     "来电时间", "反映时间", "诉求时间", "投诉时间", "留言时间", "提交时间", "受理时间", "登记时间", "创建时间",
     "时间", "什么时候说的", "time", "heard_at",
+    "交办时间", "派单时间", "转办时间", "接收时间",
 )  # fmt: skip
 _SPOTS = (
     "事发地址", "事发地点", "事发位置", "发生地址", "发生地点", "诉求地址", "反映地址", "问题地址", "问题地点",

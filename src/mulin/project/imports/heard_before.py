@@ -65,6 +65,7 @@ class Message:
     """One message as it will be recorded. `nth` tells apart those that nothing else tells apart.
 
     `where` is what the list says of the place; `spotted`: of where it is, else of where the caller lives (`home`).
+    `closed` is its state if it is answered, with `reply`, or withdrawn. `secret`: the caller is not to be recorded.
     """
 
     line: int
@@ -79,6 +80,9 @@ class Message:
     spotted: bool = False
     home: str = ""
     category: str = ""
+    closed: str = ""
+    reply: str = ""
+    secret: bool = False
 
     @cached_property
     def minute(self) -> datetime | None:
@@ -138,6 +142,7 @@ class Earlier(NamedTuple):
     key: str
     heard: datetime | None
     words: str | None
+    waiting: bool = False
 
     @classmethod
     def in_list(cls, one: Message, called: str) -> Earlier:
@@ -151,7 +156,7 @@ class Earlier(NamedTuple):
         number = voice.ticket or ("" if _HASH.fullmatch(own) else ticket(own))
         heard = None if voice.heard_at == voice.recorded_at else voice.heard_at.replace(second=0, microsecond=0)
         words = None if voice.words.shredded_at else letters(voice.words.text)
-        return cls(voice.thread.number, number, voice.source_key, heard, words)
+        return cls(voice.thread.number, number, voice.source_key, heard, words, voice.state == Voice.State.WAITING)
 
     def compared(self, one: Message) -> Outcome:
         """Whether `one` is this message."""

@@ -27,6 +27,7 @@ LABELS = {
     "phone": gettext_lazy("电话"),
     "birth_year": gettext_lazy("出生年份"),
     "source_key": gettext_lazy("编号"),
+    "left_on": gettext_lazy("离开了"),
 }
 
 

@@ -17,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.project.collecting import seldom_collecting
-from mulin.project.imports import collective, history, people
+from mulin.project.imports import collective, history, people, state_words
 from mulin.project.imports.books import BooksImport
 from mulin.project.imports.care import HelpersImport, HomesImport
 from mulin.project.imports.facilities import FacilitiesImport
@@ -46,7 +46,7 @@ from mulin.project.imports.places import PlacesImport
 from mulin.project.imports.plan import Plan, Problem, Progress, missing
 from mulin.project.imports.questions import Draft, Step
 from mulin.project.imports.units import UnitsImport
-from mulin.project.imports.voices import VoicesImport, remarks
+from mulin.project.imports.voices import VoicesImport, ask_about_secrecy, remarks
 from mulin.project.spreadsheet import LONGEST_CELL, MOST_BYTES, Sheet
 
 
@@ -107,6 +107,7 @@ KINDS = {
             partly=True,
             longest=MOST_BYTES,
             remarks=remarks,
+            steps=(ask_about_secrecy,),
         ),
         Kind("assets", _("资产清单"), KEEPS, ASSETS, collective.AssetsImport, remarks=collective.remarks),
         Kind("contracts", _("合同清单"), KEEPS, CONTRACTS, collective.ContractsImport, remarks=collective.remarks),
@@ -143,7 +144,7 @@ def ask_questions(
 ) -> Draft:
     """Ask the kind's questions about a whole list. The draft's `sheet` and `mapped` are then checked and written."""
     draft = Draft(sheet, kind.fields, mapped, by=by, community=community, given=given, remembered=remembered)
-    draft.run(kind.steps)
+    draft.run((*kind.steps, state_words.BY_KIND[kind.code].ask))
     return draft
 
 

@@ -30,6 +30,7 @@ from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.fields import LOGINS, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
+from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
 
 UNIT = "unit"  # stands in the column of roles, and is none
@@ -88,7 +89,7 @@ class _Person:
 
 
 class LoginsImport:
-    """Checks a list of logins, then opens them. It adds logins and roles and never takes any away."""
+    """Checks a list of logins, then opens them. It takes no role away; a login is closed only when the user says so."""
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._community = by, now, community
@@ -96,6 +97,7 @@ class LoginsImport:
         self._groups = list(Group.objects.filter(ended_on=None).select_related("place"))
         self._people: dict[str, _Person] = {}
         self._wanted: list[tuple[_Person, list[str], Place | Group]] = []
+        self._closing: dict[int, Login] = {}
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Every mistake of the list."""
@@ -107,7 +109,7 @@ class LoginsImport:
         for username, role, path in held.values_list("login__username", "role", "place__path"):
             if username in self._people:
                 self._people[username].roles.add((role, path))
-        self._wanted = []
+        self._wanted, self._closing = [], {}
         plan = walk(sheet, LOGINS, mapped, self._take, progress)
         wide = Counter(
             role_name(role)
@@ -127,10 +129,12 @@ class LoginsImport:
         at = row.read("community", None, self._unit if UNIT in roles else self._place, row, roles)
         if row.faults or at is None:
             return ""
-        who = self._known(name, typed, at)
+        who = self._known(name, typed, at, ended=bool(row.text(ENDED)))
         paths = [_path(at), *([_path(who.home)] if who and who.home else [])]
         if self._by.ref != SYSTEM.ref and not all(self._by.can("access.manage", path) for path in paths):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": at.title})
+        if row.text(ENDED):
+            return self._take_ended(row, who)
         outcome = "changed" if who and who.login else "new"
         adding = [role for role in roles if role != UNIT and not (who and (role, _path(at)) in who.roles)]
         if who is not None and not adding:
@@ -144,7 +148,20 @@ class LoginsImport:
         row.change(name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": given, "place": at.title})
         return outcome
 
-    def _known(self, name: str, typed: str, at: Place | Group) -> _Person | None:
+    def _take_ended(self, row: Row, who: _Person | None) -> str:
+        """Note that somebody's login is to be closed."""
+        if who is None or who.login is None or not who.login.is_active or who.login.pk in self._closing:
+            return "same"
+        manages_all = self._by.ref == SYSTEM.ref or all(
+            self._by.can("access.manage", path) for _role, path in who.roles
+        )
+        if not manages_all or any(role == "steward" for role, _path in who.roles):
+            raise Wrong("name", _("这个登录不能用名单停用，请到它的页面上办。"))
+        row.change(who.name, _("登录名"), who.username, _("停用了"))
+        self._closing[who.login.pk] = who.login
+        return "changed"
+
+    def _known(self, name: str, typed: str, at: Place | Group, *, ended: bool) -> _Person | None:
         """By her login name; without one, by her name where she works, so that namesakes are never taken for one."""
         if typed:
             who = self._people.get(typed)
@@ -157,7 +174,7 @@ class LoginsImport:
             if len(there) > 1:
                 raise Wrong("username", _("已经有一位%(name)s了，请写一个登录名来分开。") % {"name": name})
             who = there[0] if there else None
-        if who and who.login and not who.login.is_active:
+        if who and who.login and not who.login.is_active and not ended:
             raise Wrong("username", _("这个登录已经停用了。"))
         return who
 
@@ -192,6 +209,9 @@ class LoginsImport:
         """Open the logins, without passwords: those are printed afterwards."""
         by, now, grants = self._by, self._now, []
         with writing(by=by, now=now):
+            journal.changing(Login, self._closing)
+            for login in self._closing.values():
+                actions.disable_login(login, by=by, now=now)
             for who, roles, at in self._wanted:
                 if who.login is None:
                     who.login = self._open(who, at)

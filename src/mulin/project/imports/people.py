@@ -4,27 +4,31 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import date, datetime
 from functools import partial
 
 from django.db import transaction
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from mulin.core import typed
 from mulin.core.gate import Viewer
 from mulin.core.people import matching
 from mulin.core.people import phone as phones
-from mulin.core.people.actions import Listed, register_many
+from mulin.core.people.actions import Listed, mark_left, register_many
 from mulin.core.people.matching import Known, Said, Why, counts_rows
 from mulin.core.people.models import Person
 from mulin.core.places.many import add_doors
 from mulin.core.places.models import Place
 from mulin.core.places.queries import community_path
+from mulin.core.records.days import local_day
+from mulin.core.refusals import Refusal
 from mulin.project.imports.atlas import Home
 from mulin.project.imports.fields import PEOPLE, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.residents import Residents
+from mulin.project.imports.states import ENDED, ENDED_ON
 from mulin.project.imports.who import Reader, Someone
 from mulin.project.spreadsheet import Sheet
 
@@ -85,6 +89,7 @@ class _Row:
     said: Someone
     home: Home
     known: Known | None = None
+    left_on: date | None = None
 
 
 class PeopleImport:
@@ -94,6 +99,7 @@ class PeopleImport:
         self._by, self._now = by, now
         self._reader = Reader(by=by, now=now, community=community, verb="people.edit")
         self._rows: list[_Row] = []
+        self._leaving: dict[int, date] = {}  # registered people whom the list calls dead or gone
         self._taken: set[int] = set()
         self._others: matching.Listed | None = None
         self._foreign_numbers: set[str] = set()
@@ -104,7 +110,7 @@ class PeopleImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Every mistake of the list."""
-        self._rows, self._taken = [], set()
+        self._rows, self._taken, self._leaving = [], set(), {}
         if self._others is None:
             self.survey(sheet, mapped)
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
@@ -126,7 +132,8 @@ class PeopleImport:
         said = someone.said
         if (said.year, said.phone, said.path) == (None, "", community_path(said.path)) and listed.twice(said):
             raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
-        answer = residents.meant(said)
+        left_on = self._read_leaving(row)
+        answer = residents.meant(said, gone=left_on is not None)
         if answer.why is Why.UNASKED and answer.ask[0].pk in self._taken:  # that one has her own row
             answer = matching.Answer()
         known = answer.person
@@ -139,7 +146,7 @@ class PeopleImport:
             mark = -1 - len(self._taken)
             self._taken.add(mark)
             residents.add(Known(mark, *said[:5]))
-            self._rows.append(_Row(someone, someone.home))
+            self._rows.append(_Row(someone, someone.home, left_on=left_on))
             return "new"
         if not self._reader.may(known.path):
             elsewhere = _(
@@ -147,6 +154,34 @@ class PeopleImport:
             )
             raise Wrong("community", elsewhere)
         self._taken.add(known.pk)
+        if left_on:
+            return self._take_leaving(row, residents.record(known), someone.name, left_on)
+        return self._take_known(residents, row, someone, known)
+
+    def _read_leaving(self, row: Row) -> date | None:
+        """The day on which the row says she left; today where it gives no exact day."""
+        if not row.text(ENDED):
+            return None
+        today = local_day(self._now)
+        try:
+            day = typed.day(row.text(ENDED_ON))
+        except Refusal:
+            return today
+        if not date(1900, 1, 1) <= day <= today:
+            raise Wrong("name", _("离开的日子“%(text)s”不对，请核对。") % {"text": row.text(ENDED_ON)[:20]})
+        return day
+
+    def _take_leaving(self, row: Row, known: Known, name: str, day: date) -> str:
+        """Note that a registered person left. Nothing else of hers is changed."""
+        if known.left:
+            return "same"
+        self._reader.need(known.path)
+        row.change(name, _("门牌"), self._reader.atlas.by_path[known.path].title, _("离开了"))
+        self._leaving[known.pk] = day
+        return "changed"
+
+    def _take_known(self, residents: Residents, row: Row, someone: Someone, known: Known) -> str:
+        said = someone.said
         home, record = someone.home, residents.record(known)
         if known.path.startswith(home.path):  # no news, or less exact than what is known
             home = Home(self._reader.atlas.by_path[record.path])
@@ -173,7 +208,9 @@ class PeopleImport:
     def write(self, journal: Journal) -> None:
         """Write what was checked, all of it or nothing."""
         with transaction.atomic():
-            journal.changing(Person, [row.known.pk for row in self._rows if row.known])
+            journal.changing(Person, [*self._leaving, *(row.known.pk for row in self._rows if row.known)])
+            for pk, person in Person.objects.in_bulk(self._leaving).items():
+                mark_left(person=person, on=self._leaving[pk], by=self._by, now=self._now)
             for start in range(0, len(self._rows), AT_ONCE):
                 some = self._rows[start : start + AT_ONCE]
                 wanted = [(row.home.place, row.home.door) for row in some if row.home.door is not None]
@@ -201,6 +238,7 @@ def _listed(row: _Row, doors: dict[str, Place]) -> Listed:
         source_key=row.said.number,
         source_list=community_path(row.said.home.path),
         known=row.known.pk if row.known else None,
+        left_on=row.left_on,
     )
 
 

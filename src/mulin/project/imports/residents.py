@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 from functools import lru_cache
 from sys import intern
@@ -75,10 +76,14 @@ class Residents:
         """Let somebody be found."""
         self._candidates.add(one)
 
-    def meant(self, said: Said) -> Answer:
-        """Whom the row means."""
+    def meant(self, said: Said, *, gone: bool = False) -> Answer:
+        """Whom the row means. If it says that she is `gone`, it is no surprise that she is registered as gone."""
         said = said._replace(shared_phone=True) if said.phone in self._shared_phones else said
         known = self._candidates.of(said)
+        if gone:
+            by_record = {one._replace(left=False): one for one in known}
+            answer = match(said, by_record, self._listed)
+            return replace(answer, person=by_record[answer.person]) if answer.person else answer
         answer = match(said, known, self._listed)
         if len(answer.ask) > 1 and all(
             one.name != said.name for one in answer.ask

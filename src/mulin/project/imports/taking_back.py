@@ -13,15 +13,15 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.care.actions.mistaken import remove_listed, restore_listed
 from mulin.apps.collective.actions import assets, contracts, members
 from mulin.apps.collective.models import Asset, Books, Contract
-from mulin.apps.nearby.actions.facilities import Facts, change_facility, close_facility
+from mulin.apps.nearby.actions.facilities import Facts, change_facility, close_facility, reopen_facility
 from mulin.apps.sharing.actions import cataloguing
 from mulin.apps.voice.actions.mistaken import entered_by_mistake
 from mulin.apps.voice.models import Voice
 from mulin.core.access.actions import end_role
-from mulin.core.access.actions.logins import opened_by_mistake
+from mulin.core.access.actions.logins import enable_login, opened_by_mistake
 from mulin.core.gate import Viewer
 from mulin.core.groups.actions import edit_group
-from mulin.core.groups.mistaken import remove_groups
+from mulin.core.groups.mistaken import remove_groups, reopen_group
 from mulin.core.groups.models import Group
 from mulin.core.people.actions.mistaken import remove_people, restore_person
 from mulin.core.people.models import Person
@@ -74,6 +74,8 @@ def _groups(rows: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:
 def _group(row: Group, old: Values, by: Viewer, now: datetime) -> None:
     was = {name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "hours", "answers")}
     edit_group(group=row, by=by, now=now, **was)
+    if "ended_on" in old:
+        reopen_group(group=row, by=by, now=now)
 
 
 def _facilities(rows: Sequence[Facility], by: Viewer, now: datetime) -> dict[int, str]:
@@ -86,6 +88,8 @@ def _facilities(rows: Sequence[Facility], by: Viewer, now: datetime) -> dict[int
 def _facility(row: Facility, old: Values, by: Viewer, now: datetime) -> None:
     was = {one.name: old.get(one.name, getattr(row, one.name)) for one in fields(Facts)}
     change_facility(facility=row, said=Facts(**was), by=by, now=now)
+    if "ends_on" in old:
+        reopen_facility(facility=row, by=by, now=now)
 
 
 def _listed(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
@@ -128,6 +132,16 @@ def _copies(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
     return cataloguing.remove_copies(copies=rows, by=by, now=now)
 
 
+def _copy(row: Any, old: Values, by: Viewer, now: datetime) -> None:
+    cataloguing.change_copy(copy=row, state=old.get("state", row.state), barcode=row.barcode, by=by, now=now)
+
+
+def _login(row: Any, old: Values, by: Viewer, now: datetime) -> None:
+    """A list changes a login only by closing it. Its old sessions stay ended."""
+    if old.get("is_active"):
+        enable_login(row, by=by, now=now)
+
+
 def _items(rows: Sequence[Any], _by: Viewer, _now: datetime) -> dict[int, str]:
     return cataloguing.remove_items(items=rows)
 
@@ -148,7 +162,7 @@ def _each(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
 
 
 def _never(*_what: object) -> None:
-    """No list changes a voice, a book, a contract, a stake, a login or a role."""
+    """No list changes a voice, a title, a contract, a stake or a role."""
     raise NotImplementedError
 
 
@@ -158,11 +172,11 @@ WAYS = {
     "places.Place": Way(_places, _place),
     "places.Facility": Way(_facilities, _facility),
     "groups.Group": Way(_groups, _group),
-    "access.Login": Way(_each(opened_by_mistake), _never),
+    "access.Login": Way(_each(opened_by_mistake), _login),
     "access.RoleGrant": Way(_each(end_role), _never),
     "care.Helper": Way(_listed, _one_listed),
     "care.Assessment": Way(_listed, _one_listed),
-    "sharing.Copy": Way(_copies, _never),
+    "sharing.Copy": Way(_copies, _copy),
     "sharing.Item": Way(_items, _never),
     "voice.Voice": Way(_each(_voice), _never),
     "collective.Asset": Way(_of_books(assets.remove, _("已经有合同")), _asset),

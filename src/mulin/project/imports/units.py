@@ -2,14 +2,22 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import ANSWERING, LONGEST_ENGLISH, LONGEST_KEY, LONGEST_NAME, edit_group, found_group
+from mulin.core.groups.actions import (
+    ANSWERING,
+    LONGEST_ENGLISH,
+    LONGEST_KEY,
+    LONGEST_NAME,
+    edit_group,
+    end_group,
+    found_group,
+)
 from mulin.core.groups.models import Group, Kind
 from mulin.core.people import phone as phones
 from mulin.core.places.actions import clean_name
@@ -21,6 +29,7 @@ from mulin.project.imports.fields import UNITS, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.row_numbers import compare_names, find_row_numbers
+from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
 
 _KINDS = {name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
@@ -45,6 +54,7 @@ class _Row:
     hours: str
     answers: bool
     known: Group | None
+    ended: bool = False
 
 
 class UnitsImport:
@@ -61,12 +71,13 @@ class UnitsImport:
         self._by_key = {group.key: group for group in groups}
         self._by_name = {(group.place_path, group.name_key): group for group in groups}
         self._rows: list[_Row] = []
+        self._ending: list[Group] = []
         self._seen: set[str] = set()
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Every mistake of the list."""
-        self._rows, self._seen = [], set()
-        lines = sheet.lines if "key" in mapped else ()
+        self._rows, self._ending, self._seen = [], [], set()
+        lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one code, the first has it
         names = {tidy(line.cells[mapped["key"]].text): name_key(line.cells[mapped["name"]].text) for line in lines}
         self._listed_names, self._row_numbers = set(names.values()), find_row_numbers(names)
         stored = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
@@ -116,13 +127,26 @@ class UnitsImport:
         unit = _Row(key, kind, name, name_en, place, phone or (known.phone if known else ""), hours, answers, known)
         if known is None:
             self._may(place)
-            self._rows.append(unit)
+            self._rows.append(replace(unit, ended=bool(row.text(ENDED))))
             return "new"
+        if row.text(ENDED):
+            return self._take_ended(row, known, place)
         old = (known.name, known.name_en, known.phone, known.hours, known.answers)
         if old == (unit.name, unit.name_en, unit.phone, unit.hours, unit.answers):
             return "same"
         self._may(place)
         self._rows.append(unit)
+        return "changed"
+
+    def _take_ended(self, row: Row, known: Group, place: Place) -> str:
+        """Note that a registered unit was dissolved; one with people in it is not, since that cannot be undone."""
+        if known.ended_on:
+            return "same"
+        self._may(place)
+        if known.memberships.filter(ends_on=None).exists() or known.offices.filter(ends_on=None).exists():
+            raise Wrong("name", _("%(name)s还有成员或者任职的人。请到“单位”里撤销。") % {"name": known.title})
+        row.change(known.title, _("单位"), "", _("撤销了"))
+        self._ending.append(known)
         return "changed"
 
     def _is_own_number(self, key: str, name: str, phone: str, place: Place) -> bool:
@@ -149,7 +173,11 @@ class UnitsImport:
     def write(self, journal: Journal) -> None:
         """Write what was checked, all of it or nothing."""
         with transaction.atomic():
-            journal.changing(Group, [row.known.pk for row in self._rows if row.known])
+            journal.changing(
+                Group, [group.pk for group in (*self._ending, *(row.known for row in self._rows)) if group]
+            )
+            for group in self._ending:
+                end_group(group=group, by=self._by, now=self._now)
             for row in self._rows:
                 if row.known is not None:
                     edit_group(
@@ -175,7 +203,7 @@ class UnitsImport:
                         by=self._by,
                         now=self._now,
                     )
-                    journal.made([made])
+                    journal.made([end_group(group=made, by=self._by, now=self._now) if row.ended else made])
 
 
 def _kind(text: str) -> Kind | None:

@@ -13,27 +13,35 @@ from itertools import takewhile
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions.imported import close_imported
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.whereabouts import NOWHERE, Where
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.categories import filed_under
 from mulin.core import typed
-from mulin.core.gate import Viewer
+from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
+from mulin.core.places.normal import name_key
 from mulin.core.places.queries import community_path, without_door
 from mulin.core.records.writing import writing
 from mulin.core.refusals import Refusal
-from mulin.project.imports.fields import VOICES, Mapped
+from mulin.project.imports.fields import NOTHING, VOICES, Mapped, head_key
 from mulin.project.imports.heard_before import Earlier, Message, Outcome, in_register, letters, numbered, ticket
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
+from mulin.project.imports.questions import Draft, Question
+from mulin.project.imports.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP, describe_lines, leave_out
 from mulin.project.imports.whereabouts import Whereabouts
-from mulin.project.spreadsheet import Cell, Line, Sheet
+from mulin.project.spreadsheet import LONGEST_CELL, Cell, Line, Sheet
 
 ALIKE = ("words", "title", "user", "phone", "community", "where", "door")
 _SECONDS = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")
 _SCIENTIFIC = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")
 _HALF_DAY = re.compile(r"\s*(?:凌晨|早上|上午|中午|下午|傍晚|晚上|夜里)$")
+_SECRECY = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
+_NO_SECRET = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *NOTHING})
+_REPLIES = ("答复内容", "回复内容", "答复意见", "办理结果", "处理结果", "办理情况", "处理情况", "答复", "回复")
+SECRET, REPLY = "secret", "reply"
 DIGITS = 15  # of a number that a spreadsheet keeps
 
 
@@ -79,6 +87,27 @@ def _said(text: str) -> str:
     return intake.clean_words(text)
 
 
+def ask_about_secrecy(draft: Draft) -> None:
+    """Ask what to record of callers who wanted to stay unknown."""
+    for column, head in enumerate(draft.sheet.head):
+        if not _SECRECY.fullmatch(head_key(head)):
+            continue
+        texts = ((line.number, line.cells[column].text) for line in draft.sheet.lines)
+        lines = [number for number, text in texts if text and name_key(text) not in _NO_SECRET]
+        if not lines:
+            continue
+        choices = (
+            (SECRET, _("导入，不记姓名、电话和住址；在哪里也不给办事的单位看")),
+            (KEEP, _("照常导入：社工看得到是谁，办事的单位看得到在哪里")),
+            (SKIP, _("不导入")),
+        )
+        text = _("“%(column)s”说反映人要求保密（%(lines)s）。这些行怎么办？")
+        answer = draft.ask(Question(f"secret:{head}", text % {"column": head, "lines": describe_lines(lines)}, choices))
+        for line in lines if answer == SECRET else ():
+            draft.set_text(line, SECRET, SECRET)
+        leave_out(draft, set(lines) if answer == SKIP else set())
+
+
 class VoicesImport:
     """Checks a list of messages, then writes it. What is there already does not come in again."""
 
@@ -90,6 +119,8 @@ class VoicesImport:
         self._alike: dict[tuple[str, ...], list[str]] = {}
         self._whole: Sheet | None = None
         self._rounded: Collection[int] = ()
+        self._replies: dict[int, str] = {}
+        self._still_waiting: list[int] = []  # lines that the list calls closed
 
     def survey(self, sheet: Sheet, mapped: Mapped) -> None:
         """Look at a whole list of which parts will be checked: it shows which ticket numbers were rounded."""
@@ -101,7 +132,12 @@ class VoicesImport:
             self.survey(sheet, mapped)
         self._rows, self._seen = [], defaultdict(list)
         self._alike = _counted(self._whole or sheet, sheet, mapped)
-        return walk(_unrounded(sheet, mapped, self._rounded), VOICES, mapped, self._take, progress)
+        self._replies, self._still_waiting = _find_replies(sheet), []
+        plan = walk(_unrounded(sheet, mapped, self._rounded), VOICES, mapped, self._take, progress)
+        if self._still_waiting:
+            said = _("%(lines)s以前导入过，这里还在等社区处理。名单不改它们：请在“等社区处理的民声”里答复。")
+            plan.notes.append(said % {"lines": describe_lines(self._still_waiting)})
+        return plan
 
     def _heard(self, day: str, time: str) -> datetime | None:
         heard = moment(day, time)
@@ -146,8 +182,12 @@ class VoicesImport:
         one = replace(one, spotted=bool(row.text("where")), home=row.text("door"))
         one = replace(one, category=filed_under(row.text("category")))
         one = one if one.sure or one.numbered else replace(one, nth=nth)
+        reply = self._replies.get(row.line) or row.text(ENDED_WORDS)
+        one = replace(one, closed=row.text(ENDED), reply=reply, secret=bool(row.text(SECRET)))
         if self._is_there(one):
             return "same"
+        if one.closed and self._by.ref != SYSTEM.ref and not self._by.can("matter.open", place.path):
+            raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
         self._rows.append(one)
         for key in {one.key, ticket(one.number)} - {""}:
             self._seen[key].append(Earlier.in_list(one, _("第 %(line)s 行") % {"line": row.line}))
@@ -166,6 +206,7 @@ class VoicesImport:
         for earlier in (*here, *in_register(one)):
             outcome = earlier.compared(one)
             if outcome == Outcome.SAME:
+                self._still_waiting += [one.line] if one.closed and earlier.waiting else []
                 return True
             changed = changed or (earlier.called if outcome == Outcome.CHANGED else "")
         if changed:
@@ -183,14 +224,15 @@ class VoicesImport:
 
     def _keep(self, one: Message) -> Voice:
         known = one.place if one.place.path != community_path(one.place.path) else None
-        spotted = Where(one.where, known, for_unit=True)  # a hotline asks where it is, for whoever goes there
-        return intake.record(
+        spotted = Where(one.where, known, for_unit=not one.secret)  # a hotline asks it for whoever goes there
+        speaker = Speaker(name=one.name, phone=one.phone, home=one.home if one.spotted or not known else "")
+        voice = intake.record(
             by=self._by,
             now=self._now,
             words=one.words,
             channel=Channel.IMPORT,
-            place=without_door(one.place) if one.spotted else one.place,
-            speaker=Speaker(name=one.name, phone=one.phone, home=one.home if one.spotted or not known else ""),
+            place=without_door(one.place) if one.spotted or one.secret else one.place,
+            speaker=intake.ANONYMOUS if one.secret else speaker,
             heard_at=one.heard,
             where=spotted if one.spotted else NOWHERE,
             ticket=ticket(one.number),
@@ -198,6 +240,17 @@ class VoicesImport:
             with_slip=False,
             source_key=one.key,
         ).voice
+        if one.closed:
+            close_imported(voice=voice, state=one.closed, reply=one.reply, by=self._by, now=self._now)
+        return voice
+
+
+def _find_replies(sheet: Sheet) -> dict[int, str]:
+    """What the callers of closed tickets were told, by line."""
+    keys = [head_key(head) for head in sheet.head]
+    column = next((keys.index(name) for name in _REPLIES if name in keys), None)
+    closed = (line for line in sheet.lines if ENDED in sheet.texts.get(line.number, ()))
+    return {} if column is None else {line.number: line.cells[column].text[:LONGEST_CELL] for line in closed}
 
 
 def _like(texts: Mapping[str, str]) -> tuple[str, ...]:

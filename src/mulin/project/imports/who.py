@@ -41,14 +41,6 @@ _NO_NAME = re.compile(r"空[置房关户]?|无人?(?:居住)?|暂无|不详|未�
 _FOOT = re.compile(r"[:：]|\d\s*(?:[人户名](?![\u4e00-\u9fff])|年\s*\d)|盖章|签[章字名]|^[（(].*[)）]$|一式.份")
 _HEADING = re.compile(r"第?[一二三四五六七八九十\d]+(?:组|幢|栋|号楼|单元)")
 _CONTROL = re.compile(r"[\x01-\x08\x0e-\x1b\x7f]")
-# Said of the person herself; 老伴去世 is not
-_GONE = re.compile(
-    r"(?:本人)?[已于\d年月日./\-\s]*(?:因病)?"
-    r"(?:(?:已故|亡故|病故|病逝|去世|过世|死亡|迁出|迁走|搬走|搬离|注销|销户)+|[迁搬][至往]\w+)了?(?:[，,；;。\s（(].*)?"
-)
-_DEATH = re.compile(r"是否(?:死亡|去世|迁出|注销)|(?:死亡|去世|迁出|注销)(?:日期|时间|年月)")
-_STATE = re.compile(r"(?:人员|居民|居住|户籍|当前)?(?:状态|现状|情况|变动(?:情况|类型|原因)?)|备注|说明")
-_BRACKETS = re.compile(r"[（(](.*?)[)）]")
 _YES, _NO = {"是", "是同一位", "同一位", "同一人", "yes"}, {"不是", "否", "不", "另一位", "不是同一位", "no"}
 
 
@@ -81,7 +73,6 @@ class Reader:
         self._by_building = False  # the list has buildings in a column of their own, or as headings
         self._by_floor = False  # it has floors in a column of their own
         self.numbered: dict[str, dict[str, str]] = defaultdict(dict)  # the list's names, by community and number
-        self._gone: dict[int, str] = {}  # by line, the words that say she died or moved away
 
     def survey(self, sheet: Sheet, mapped: Mapped) -> Listed:
         """Who is on the whole list, with the doors and telephones of those whose name stands there more than once."""
@@ -90,13 +81,13 @@ class Reader:
         in_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
         unread = [head_key(head) for head in unused(sheet, mapped)]
         self._by_building = in_column or sheet.divided or any(map(_OF_BUILDINGS.fullmatch, unread))
-        self._by_floor, self._gone = bool({"楼层", "层", "层数"} & set(unread)), _gone(sheet, mapped)
+        self._by_floor = bool({"楼层", "层", "层数"} & set(unread))
         for line in sheet.lines:
             said = line.cells[mapped["community"]].text if "community" in mapped else ""
             if said not in where:
                 place = self.atlas.called(said, tuple(COMMUNITIES))
                 where[said] = place.path if place else said
-            name = name_key(line.cells[mapped["name"]].text)
+            name = name_key(sheet.texts.get(line.number, {}).get("name", line.cells[mapped["name"]].text))
             names.append(f"{where[said]}{name}")
             if "source_key" in mapped:
                 self.numbered[where[said]][tidy(line.cells[mapped["source_key"]].text).removesuffix(".0")] = name
@@ -132,9 +123,6 @@ class Reader:
         number = row.read("source_key", "", _number, row.text("source_key"))
         same = row.read("same", None, _same, row.text("same"))
         home = row.read("community", None, self._home, row)
-        if row.line in self._gone:
-            said = _("这一行写着“%(text)s”。已经离开的人请从名单里删掉；登记过的，请到这位居民的页面上记下离开。")
-            row.faults["name"] = said % {"text": self._gone[row.line][:20]}
         if row.faults or home is None:
             return None
         return Someone(name, home, phone, year, number, same)
@@ -174,24 +162,6 @@ class Reader:
         if not self.may(home.path):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": community.title})
         return home
-
-
-def _gone(sheet: Sheet, mapped: Mapped) -> dict[int, str]:
-    """Rows that call somebody dead or moved away, in a column for that, among remarks or behind her name."""
-    columns = [index for index, head in enumerate(sheet.head) if _STATE.fullmatch(head_key(head))]
-    asked = [index for index, head in enumerate(sheet.head) if _DEATH.fullmatch(head_key(head))]
-    answered = {
-        line.number: f"{sheet.head[at]} {line.cells[at].text}"
-        for line in sheet.lines
-        for at in asked
-        if re.match(r"是$|[√✓]|(?:19|20)\d\d", line.cells[at].text)
-    }
-    return answered | {
-        line.number: said
-        for line in sheet.lines
-        for said in (*_BRACKETS.findall(line.cells[mapped["name"]].text), *(line.cells[at].text for at in columns))
-        if _GONE.fullmatch(said)
-    }
 
 
 def _name(text: str) -> str:

@@ -100,6 +100,17 @@ def close_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
             acts.say("place_closed", **facts_of(row))
 
 
+def reopen_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
+    """Take back that it closed."""
+    need_at(by, VERB, facility.place_path)
+    with acting(facility.place_path, by=by, now=now) as acts:
+        row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
+        if row.ends_on is not None:
+            row.ends_on = None
+            row.save(update_fields=["ends_on"])
+            acts.say("place_opened", **facts_of(row))
+
+
 def read_in(*, rows: Sequence[Facility], source: str, place_path: str, by: Viewer, now: datetime) -> int:
     """Many facilities of one map or list at once; those with a known `key` stay as they are. Gives how many are new."""
     need_at(by, VERB, place_path)

@@ -62,6 +62,7 @@ class Line:
     facts: Facts
     station: Station
     barcode: str = ""
+    state: str = Copy.State.KEPT
 
 
 def facts_of(item: Item) -> Facts:
@@ -92,6 +93,7 @@ def add_many(*, lines: Sequence[Line], by: Viewer, now: datetime) -> tuple[list[
             Copy(
                 item=items[key],
                 barcode=line.barcode or next(labels[line.station]),
+                state=line.state,
                 home=line.station,
                 station=line.station,
                 place_path=line.station.place_path,

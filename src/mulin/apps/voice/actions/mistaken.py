@@ -9,6 +9,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
+from mulin.apps.voice.actions.imported import is_closed_as_imported
 from mulin.apps.voice.actions.intake import end
 from mulin.apps.voice.actions.slips import Slip
 from mulin.apps.voice.actions.taking import take_voice
@@ -23,13 +24,14 @@ from mulin.core.refusals import Refusal
 def entered_by_mistake(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Say of a waiting voice that it was entered by mistake. It keeps its number; nobody is told of it.
 
-    Refused once it is being dealt with, or its speaker has confirmed it or added to it.
+    Refused once it is being dealt with, or its speaker has confirmed it or added to it. One that was imported as
+    closed counts as waiting.
     """
     with writing(by=by, now=now) as writer:
         voice = take_voice(number)
         if by.ref != SYSTEM.ref:
             gate.need(by, "voice.record", voice)
-        if voice.state != Voice.State.WAITING:
+        if voice.state != Voice.State.WAITING and not is_closed_as_imported(voice):
             said = _("%(number)s 已经处理过了（%(state)s），不能撤销。")
             raise Refusal(said % {"number": number, "state": voice.get_state_display()})
         if voice.confirmed_at or voice.corrections.exists():

@@ -117,7 +117,7 @@ _TELL: dict[str, Teller] = {
     "consented": lambda fact: (_("反映人同意公开原话"), ""),
     "consent_withdrawn": lambda fact: (_("反映人不再公开原话"), ""),
     "speaker_corrected": lambda _fact: (_("改正了这条民声是谁说的"), ""),
-    "answered": lambda fact: (_("当场作了答复"), ""),
+    "answered": lambda fact: (_("导入以前已经答复过") if "elsewhere" in fact else _("当场作了答复"), ""),
     "passed_on": lambda fact: (
         _("转给%(place)s接着办，台账号和时限不变") % {"place": PLACES.title(fact["to_name"])},
         fact["text"],

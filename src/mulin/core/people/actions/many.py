@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 
 from django.db import transaction
 
@@ -30,7 +30,8 @@ WRITTEN = [
 class Listed:
     """Somebody on a list; `known` is her primary key when she is registered already, and may keep her name then.
 
-    `source_key` is her number in the list of the community `source_list` (its path).
+    `source_key` is her number in the list of the community `source_list` (its path). Somebody new with `left_on` is
+    registered as having left on that day.
     """
 
     name: str
@@ -40,6 +41,7 @@ class Listed:
     source_key: str = ""
     source_list: str = ""
     known: int | None = None
+    left_on: date | None = None
 
 
 def register_many(*, listed: Sequence[Listed], by: Viewer, now: datetime) -> list[Person]:
@@ -59,6 +61,7 @@ def register_many(*, listed: Sequence[Listed], by: Viewer, now: datetime) -> lis
             if one.known is None:
                 person = Person(added_at=now)
                 _write(person, one, homes, now)
+                person.left_on, person.left_noted_at = one.left_on, one.left_on and now
                 new.append(person)
         Person.objects.bulk_create(new, batch_size=BATCH)
         search.name_all(new)

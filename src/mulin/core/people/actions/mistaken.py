@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import search
+from mulin.core.people.actions.moving import stay as take_back_leaving
 from mulin.core.people.actions.registering import home_of
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
@@ -42,10 +43,12 @@ def remove_people(
     return stay
 
 
-def restore_person(*, person: Person, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
-    """Give columns of her row the values they had before."""
+def restore_person(*, person: Person, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
+    """Give columns of her row the values they had before. If she had not left, what ended because of it goes on."""
     need_at(by, "people.edit", person.place_path)
     with transaction.atomic():
+        if person.left_on and values.get("left_on", person.left_on) is None:
+            take_back_leaving(person=person, by=by, now=now)
         for column, value in values.items():
             setattr(person, column, value)
         place = Place.objects.filter(pk=person.place_id).first()

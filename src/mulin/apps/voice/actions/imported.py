@@ -1,0 +1,35 @@
+"""Voices that were already closed where they were first heard, such as a hotline's finished tickets."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime
+
+from mulin.apps.voice.models import Voice
+from mulin.core import gate
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.records.models import Entry
+from mulin.core.records.sealed import seal
+from mulin.core.records.writing import writing
+
+ELSEWHERE = "elsewhere"  # marks the entry that closed such a voice
+
+
+def close_imported(*, voice: Voice, state: str, reply: str, by: Viewer, now: datetime) -> None:
+    """Mark a voice that was just imported as answered or withdrawn. Its speaker knows that, so she is not notified."""
+    if by.ref != SYSTEM.ref:
+        gate.need(by, "matter.open", voice)
+    with writing(by=by, now=now) as writer:
+        voice.state, voice.due_at = state, None
+        voice.save(update_fields=["state", "due_at"])
+        if state == Voice.State.ANSWERED:
+            writer.entry(voice.thread, "answered", {"text": seal(reply)[1], ELSEWHERE: True})
+        else:
+            writer.entry(voice.thread, "withdrawn", {ELSEWHERE: True})
+        writer.face(voice.thread, state=state, due=None)
+
+
+def is_closed_as_imported(voice: Voice) -> bool:
+    """Whether the import closed it, and nothing has happened to it since."""
+    last = Entry.objects.filter(thread=voice.thread_id).order_by("-seq").first()
+    return last is not None and last.verb == voice.state and ELSEWHERE in json.loads(last.payload)

@@ -1,0 +1,322 @@
+"""Asking about the words by which a list says that a row is ended, lost, dead or gone.
+
+Each kind of list has a `Vocabulary` (`state_words.py`), whose `ask` runs after the kind's own steps. There is one
+question for each distinct word: bring its rows in, leave them out, or bring them in as ended. For the last, the check
+of a row finds the code of the `Ending` in `row.text(ENDED)`, the cell that said so in `row.text(ENDED_WORDS)`, and the
+cell of a column such as 注销日期 in `row.text(ENDED_ON)`.
+
+In a state column (状态, 是否注销) every word that is not known to be harmless is asked about. Remarks are free text, so
+only the words of an `Ending` are, and all remarks with the same word make one question.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from enum import IntEnum
+from functools import cache, cached_property, partial
+from typing import NamedTuple
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext as _
+
+from mulin.core.places.normal import name_key, tidy
+from mulin.project.imports.fields import NOTHING, head_key, known_heads
+from mulin.project.imports.questions import Draft, Question
+from mulin.project.imports.whose import ASIDE
+
+ENDED, ENDED_WORDS, ENDED_ON = "ended", "ended_words", "ended_on"
+KEEP, SKIP, BACK = "keep", "skip", "back"
+MOST_UNKNOWN = 8  # unknown words of a column with a question each; the rarer ones share one
+LONGEST_WORD, QUOTED, NAMED = 8, 20, 3
+YES = frozenset({"是", "是的", "y", "yes", "true", "1", "√", "✓", "✔", "有"})
+NO = frozenset({"否", "不是", "不", "n", "no", "false", "0", "×", "x", "未"})
+
+_OTHER_TOPIC = (
+    "婚|健康|身体|就业|就学|学籍|政治|党|参保|保险|[医社低]保|缴|[付收]款|租金|支付|发放|经济|生活|自理|残|能力|接种|孕|育|"
+    "兵役|审[核批]|核[实验查]|认证|采集|绑定|激活|同步|上报|录入|打印|编目|加工|回访|评价|满意|超期|逾期|时限|督办|签收|"
+    "签约|培训|房屋|住房|产权|权属|确权|抵押|卫生|交通"
+)
+_STATE_HEAD = re.compile(
+    rf"(?!.*(?:{_OTHER_TOPIC})).{{0,6}}(?:状态|现状)|(?:使用|经营|营业|运营|运行|开放|履行|履约|存续|生存|馆藏)(?:情况|状况)"
+    "|状况|status|state"
+)
+_REMARK_HEAD = re.compile(
+    r".{0,8}(?:备注|说明|附注|状态|现状|状况|情况|去向|结果)\d?|注|其[他它]|.{0,4}[变异]动.{0,2}|[a-z]{1,2}列"
+)
+_REMARK_HEADS = frozenset({"note", "notes", "remark", "remarks", "comment", "comments"})
+_CLAUSES = re.compile(r"[，,；;。！!\n（）()]")
+_NOT_SO = re.compile(  # before the word: denied, planned or only a condition
+    r"(?:[未没非无]|不(?![幸慎善])).?$|未办理$|如果|如有|若|一旦|否则|有权|(?<![许认])可(?!能)|拟|将|准备|计划|打算|防止|避免"
+)
+
+
+@dataclass(frozen=True)
+class Ending:
+    """A way in which a row has ended.
+
+    Attributes
+    ----------
+    code
+        The answer that brings rows in as ended this way, and what `row.text(ENDED)` then gives.
+    words
+        A pattern of the words that say so.
+    label
+        What is stored for that answer. Without it the rows can only be brought in or left out.
+    default, default_elsewhere
+        What the command assumes for these words in a state column, and in other columns. Only for words with which
+        version 0.2.0 did the right thing.
+    """
+
+    code: str
+    words: str
+    label: str | Promise = ""
+    default: str = ""
+    default_elsewhere: str = ""
+
+
+@dataclass(frozen=True)
+class Vocabulary:
+    """The state words of a kind of list.
+
+    Attributes
+    ----------
+    harmless
+        A pattern of the whole cells of a state column that need no question.
+    others_before, others
+        Patterns that make a remark about something else: before the word (老伴去世), or anywhere near (注销了低保).
+    name_field
+        The field whose brackets may hold such a word: 孙三（迁出）.
+    state_field
+        A field that stores the state itself. It is given the code of the ending.
+    exists
+        A pattern of the harmless words whose denial ends a row: 是否在世.
+    """
+
+    harmless: str
+    endings: tuple[Ending, ...]
+    others_before: str = "(?!)"
+    others: str = "(?!)"
+    name_field: str = "name"
+    state_field: str = ""
+    exists: str = "在世|健在|在住|在院|在册|在用|在营|在租|营业|正常(?:营业|使用)?|开放|有效|启用|存续"
+
+    @cached_property
+    def _words(self) -> re.Pattern[str]:
+        return re.compile("|".join(f"(?P<e{index}>{one.words})" for index, one in enumerate(self.endings)))
+
+    def is_harmless(self, word: str) -> bool:
+        """Whether a whole cell of a state column says that the row has not ended."""
+        bare = word.removeprefix("未")
+        return bool(
+            re.fullmatch(f"正常|有效|normal|active|{self.harmless}", word) or (bare != word and self.match(bare))
+        )
+
+    def match(self, word: str) -> Ending | None:
+        """The ending that is called exactly so."""
+        found = self._words.fullmatch(word) or self._words.fullmatch(word.removeprefix("已"))
+        return self._ending_of(found) if found else None
+
+    def search(self, remark: str) -> tuple[str, Ending] | None:
+        """The first word of a remark that says the row itself has ended."""
+        if not self._words.search(remark):
+            return None
+        subject = ""
+        for clause in filter(None, map(str.strip, _CLAUSES.split(remark))):
+            if found := self._words.search(clause):
+                before = clause[: found.start()]
+                about_other = re.search(self.others_before, subject + before) or re.search(self.others, clause)
+                if not about_other and not _NOT_SO.search(before):
+                    return found[0], self._ending_of(found)
+            subject = clause if len(clause) <= 3 else ""  # 老伴，2020年去世
+        return None
+
+    def _ending_of(self, found: re.Match[str]) -> Ending:
+        return self.endings[int(str(found.lastgroup)[1:])]
+
+    def ask(self, draft: Draft) -> None:
+        """Ask about each word, and apply the answers. Rows are dropped here, so totals are to be compared before."""
+        columns = sorted(_find_columns(draft, self), key=lambda column: column.sort)
+        groups = list(_find_groups(draft, self, columns))
+        answers = [(group, draft.ask(_build_question(draft, self, group))) for group in groups]
+        skipped = {line for group, answer in answers if answer == SKIP for line in group.cells}
+        for group, answer in reversed(answers):  # so that the word of a state column is the one that stays
+            for line in group.cells:
+                _apply(draft, self, group, answer, line)
+        for column in (one for one in columns if one.sort is Sort.DAY):
+            for row in draft.sheet.lines:
+                if text := row.cells[column.position].text:
+                    draft.set_text(row.number, ENDED_ON, text)
+        leave_out(draft, skipped)
+
+
+class Sort(IntEnum):
+    """How a column speaks of states, the plainest first."""
+
+    STATE = 0
+    FLAG = 1  # 是否注销
+    NEGATED_FLAG = 2  # 是否在世
+    DAY = 3  # 注销日期
+    DETAIL = 4  # 注销原因
+    NAME = 5
+    REMARK = 6
+
+
+class Column(NamedTuple):
+    """A column that may speak of states; `ending` is the one that its head names."""
+
+    position: int
+    sort: Sort
+    ending: Ending | None = None
+
+
+@dataclass
+class Group:
+    """The rows that have one word in one column, with their cells by line. The word of no `ending` is unknown."""
+
+    column: Column
+    word: str
+    ending: Ending | None
+    cells: dict[int, str] = field(default_factory=dict)
+
+
+def _find_columns(draft: Draft, words: Vocabulary) -> Iterator[Column]:
+    fields = {index: code for code, index in draft.mapped.items()}
+    for index, head in enumerate(draft.sheet.head):
+        key = head_key(head)
+        if index in fields:
+            if sort := {words.name_field: (Sort.NAME,), words.state_field: (Sort.STATE,)}.get(fields[index]):
+                yield Column(index, *sort)
+        elif _STATE_HEAD.fullmatch(key):
+            yield Column(index, Sort.STATE)
+        elif column := _find_column_of_ending(index, key, words):
+            yield column
+        elif _REMARK_HEAD.fullmatch(key) or key in _REMARK_HEADS:
+            yield Column(index, Sort.REMARK)
+
+
+def _find_column_of_ending(index: int, key: str, words: Vocabulary) -> Column | None:
+    """A column whose head holds the word itself."""
+    asked = re.sub(r"^.{0,4}?是否(?:已经?|仍然?|还)?|标[志记识]$", "", key)
+    if ending := words.match(asked):
+        return Column(index, Sort.FLAG, ending)
+    if asked != key and re.fullmatch(words.exists, asked) and words.is_harmless(asked):
+        return Column(index, Sort.NEGATED_FLAG, words.endings[0])
+    found = re.fullmatch(r"(?:实际)?(.+?)(?:(日期|时间|年月|年份)|原因|方式|地点?)", key)
+    if found and key not in known_heads() and (ending := words.match(found[1])):
+        return Column(index, Sort.DAY if found[2] else Sort.DETAIL, ending)
+    return None
+
+
+def _read_cell(words: Vocabulary, column: Column, text: str) -> tuple[str, Ending | None] | None:
+    """The word to ask about, and its ending if it is a known one; None for a harmless cell."""
+    key = name_key(text)
+    if not key or text.lower() in NOTHING:
+        return None
+    if column.sort in {Sort.NAME, Sort.REMARK}:
+        return words.search("，".join(ASIDE.findall(text)) if column.sort is Sort.NAME else text)
+    if column.sort is Sort.NEGATED_FLAG:
+        return None if key in YES or words.is_harmless(key) else ("否", column.ending) if key in NO else (key, None)
+    if column.sort is not Sort.STATE:
+        if key in NO or words.is_harmless(key):
+            return None
+        said_so = column.sort is not Sort.FLAG or key in YES or words.search(text) or re.match(r"是|(?:19|20)\d\d", key)
+        return ("是", column.ending) if said_so else (key, None)
+    return _read_state(words, text)
+
+
+def _read_state(words: Vocabulary, text: str) -> tuple[str, Ending | None] | None:
+    key = name_key(text)
+    found = None if words.is_harmless(key) else words.search(text)
+    if found is None:
+        return None if words.is_harmless(name_key(ASIDE.sub("", text))) else (key, None)
+    return (key, found[1]) if len(key) <= LONGEST_WORD and key.isalpha() else found
+
+
+def _find_groups(draft: Draft, words: Vocabulary, columns: Sequence[Column]) -> Iterator[Group]:
+    """The words to ask about. A row that one column calls ended is not asked about again for the next."""
+    ended: set[int] = set()
+    for column in columns:
+        read = cache(partial(_read_cell, words, column))
+        cells: dict[tuple[str, Ending | None], dict[int, str]] = defaultdict(dict)
+        for line in draft.sheet.lines:
+            text = line.cells[column.position].text
+            if text and line.number not in ended and (found := read(text)):
+                cells[found][line.number] = text
+        groups = [Group(column, word, ending, rows) for (word, ending), rows in cells.items()]
+        ended.update(line for group in groups if group.ending for line in group.cells)
+        yield from _join_rare([group for group in groups if group.ending])
+        yield from _join_rare([group for group in groups if not group.ending])
+
+
+def _join_rare(groups: list[Group]) -> Iterator[Group]:
+    """Keep the questions few where a state column holds free text: its rarer words are joined, ending by ending."""
+    if len(groups) <= MOST_UNKNOWN + 1 or (groups[0].column.sort is not Sort.STATE and groups[0].ending):
+        yield from groups
+        return
+    by_size = sorted(groups, key=lambda group: -len(group.cells))
+    yield from by_size[:MOST_UNKNOWN]
+    rare: dict[Ending | None, list[Group]] = defaultdict(list)
+    for group in by_size[MOST_UNKNOWN:]:
+        rare[group.ending].append(group)
+    for ending, some in rare.items():
+        # Named by all its words, so that the answer is not remembered for other ones.
+        name = hashlib.sha256("\0".join(sorted(group.word for group in some)).encode()).hexdigest()[:8]
+        cells = dict(sorted(cell for group in some for cell in group.cells.items()))
+        yield Group(some[0].column, name, ending, cells) if some[1:] else some[0]
+
+
+def describe_lines(lines: Sequence[int]) -> str:
+    """Some rows for a sentence: the first few by number, and how many there are."""
+    first = _("第 %(line)s 行") % {"line": _("、").join(map(str, lines[:NAMED]))}
+    return _("%(lines)s 等 %(count)s 行") % {"lines": first, "count": len(lines)} if lines[NAMED:] else first
+
+
+def _build_question(draft: Draft, words: Vocabulary, group: Group) -> Question:
+    head, ending = draft.sheet.head[group.column.position], group.ending
+    texts = list(dict.fromkeys(tidy(text)[:QUOTED] for text in group.cells.values()))
+    quoted = "".join(_("“%(text)s”") % {"text": text} for text in texts[:NAMED]) + ("…" if texts[NAMED:] else "")
+    facts = {"column": head, "words": quoted, "lines": describe_lines(list(group.cells))}
+    if ending is None:
+        text = _("“%(column)s”写着%(words)s（%(lines)s），看不出是什么意思。这些行怎么办？")
+        default = BACK if draft.mapped.get(words.state_field) == group.column.position else ""
+    else:
+        text = _("“%(column)s”写着%(words)s（%(lines)s）。这些行怎么办？")
+        default = ending.default if group.column.sort is Sort.STATE else ending.default_elsewhere
+    labels = {one.code: str(one.label) for one in words.endings if one.label}
+    choices = {code: label for code, label in labels.items() if ending is None or code == ending.code}
+    choices |= {SKIP: _("不导入"), KEEP: _("不管这个词，照常导入")}
+    choices |= {BACK: _("先退回来，核对了再导入")} if default == BACK else {}
+    return Question(f"state:{head}:{group.word[: QUOTED * 2]}", text % facts, tuple(choices.items()), default=default)
+
+
+def _apply(draft: Draft, words: Vocabulary, group: Group, answer: str, line: int) -> None:
+    column, text = group.column, group.cells[line]
+    if draft.mapped.get(words.state_field) == column.position and answer in {KEEP, BACK, ""}:
+        draft.set_text(line, words.state_field, "")
+    if answer == BACK:
+        said = _("这一行写着“%(text)s”。请核对“%(column)s”，再上传时选这样的行怎么办。")
+        shown = next((aside for aside in ASIDE.findall(text) if group.word in aside), "")
+        facts = {
+            "text": (shown if column.sort is Sort.NAME else text)[:QUOTED],
+            "column": draft.sheet.head[column.position],
+        }
+        draft.send_back(line, words.state_field or words.name_field, said % facts)
+    elif answer not in {KEEP, SKIP, ""}:
+        draft.set_text(line, ENDED, answer)
+        draft.set_text(line, ENDED_WORDS, text)
+        if words.state_field:
+            draft.set_text(line, words.state_field, answer)
+        if column.sort is Sort.NAME:
+            name = ASIDE.sub(lambda aside: "" if group.word in aside[0] else aside[0], text)
+            draft.set_text(line, words.name_field, name.strip())
+
+
+def leave_out(draft: Draft, lines: set[int]) -> None:
+    """Drop the rows that the user chose not to bring in, and say so."""
+    if lines:
+        draft.leave_out(lines)
+        draft.tell(_("照您的回答没有导入：%(lines)s。") % {"lines": describe_lines(sorted(lines))})
