@@ -26,6 +26,7 @@ from mulin.core.people.models import Person, Purpose
 from mulin.core.places.permission import need_at
 from mulin.core.places.queries import community_path
 from mulin.core.records.sealed import seal
+from mulin.core.records.writing import writing
 from mulin.core.refusals import Refusal, need
 
 LONGEST = 500
@@ -67,7 +68,7 @@ def needs_nobody(*, person: Person, by: Viewer, now: datetime) -> None:
 def leave(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
     """A helper stops. Her pairs end at once; gives the proposal of who takes them over, None when she had nobody."""
     need_at(by, VERB, helper.person.place_path)
-    with acting(helper.person.place_path, by=by, now=now):
+    with writing(by=by, now=now):  # without pairs nothing is entered, so no thread may be opened
         row = Helper.objects.select_for_update().get(pk=helper.pk)
         need(row.left_at is None, _("已经不做帮扶人了。"))
         pairs = list(row.pairs.filter(state__in=OPEN).select_related("person"))
