@@ -6,6 +6,7 @@ import re
 from datetime import date, datetime
 from uuid import UUID, uuid4
 
+import lxml.html
 import pytest
 from django.http import HttpResponse
 from django.test import Client
@@ -131,6 +132,8 @@ def test_what_is_copied_for_one_person_names_nobody_else_and_is_a_look(world: Wo
     shown = page.get(there).content.decode()
     assert str(kept_back.uuid) in shown
     assert "去年的事" not in shown
+    boxes = lxml.html.fromstring(shown).xpath("//input[@name='entry']")
+    assert [box.checked for box in boxes] == [False, False]  # a matching name alone hands nothing out
     text = words(page.post(there, {"entry": [str(written.uuid)]}))
     assert "某人说王桂芳家灯不亮" in text
     assert "某人来问过" in text

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import io
 from datetime import datetime
 
+import docx
 import pytest
+from django.urls import reverse
 
 from mulin.apps.reports.actions import topics
 from mulin.apps.reports.models import Topic
-from mulin.apps.voice.actions import intake
+from mulin.apps.reports.queries.topics import with_public_title
+from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.core import jobs
@@ -87,3 +91,26 @@ def test_only_the_office_sees_them_and_asks_for_new_ones(world: World) -> None:
     assert answer.status_code == 302
     assert answer.headers["Location"].startswith("/jobs/")
     assert run_one(lambda: later(days=999)) is not None
+
+
+def test_reports_name_a_topic_by_a_public_title_and_never_by_its_words(world: World, time_machine) -> None:
+    time_machine.move_to(later(hours=1).timestamp())
+    numbers = [voice.thread.number for voice in three_people(world)]
+    gather()
+    office = signed_in("office-1", "office", world.street)
+
+    def reports() -> list[str]:
+        document = docx.Document(io.BytesIO(office.get("/office/month/2026-03/month.docx").content))
+        paths = ("/office/month/2026-03/", reverse("reports:office_csv"), reverse("reports:office_json"))
+        return ["\n".join(line.text for line in document.paragraphs), *(office.get(path).text for path in paths)]
+
+    assert "垃圾站" in office.get("/desk/topics/").text
+    texts = reports()
+    assert ["垃圾站" in text for text in texts] == [False] * 4
+    assert ["还没有立成事项的一件事" in text for text in texts] == [True, True, False, False]
+
+    facts = {"description": "请保洁来看", "category": "other", "klass": "ordinary", "by": world.worker, "now": NOON}
+    matters.open_matter(number=numbers[0], title="加装纱窗", **facts)
+    matters.open_matter(number=numbers[1], title="清运点除味", together=numbers[2:], **facts)
+    assert with_public_title(Topic.objects.all()).get().public_title == "清运点除味"
+    assert [("清运点除味" in text, "垃圾站" in text) for text in reports()] == [(True, False)] * 4

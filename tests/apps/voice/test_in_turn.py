@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake
+from mulin.apps.voice.actions import answering, intake, whereabouts
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.core.access.viewers import SLIPS
 from tests.browsers import signed_in
@@ -48,6 +48,20 @@ def test_the_public_title_is_never_prefilled_from_the_words() -> None:
         voice = intake.record(by=world.worker, now=later(), words=words, channel="counter", place=world.door).voice
         form = worker.get(f"/desk/voice/{voice.thread.number}/").context["open_form"]
         assert [form[name].value() or "" for name in ("title", "description", "message")] == ["", "", ""]
+
+
+def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() -> None:
+    world = build()
+    worker = signed_in("gh-worker", "worker", world.gh)
+    cases = [("我儿子关我的那间屋", ""), ("王桂芳家隔壁，二楼东头", ""), ("3幢楼下", "3 幢"), ("3-201", "3 幢")]
+    for text, public in cases:
+        where = whereabouts.written(text, home=world.door)
+        slip = intake.record(
+            by=world.worker, now=later(), words="请来看看", channel="counter", place=world.door, where=where
+        )
+        page = worker.get(f"/desk/voice/{slip.voice.thread.number}/")
+        assert page.context["open_form"]["where"].value() == public, text
+        assert text in page.text  # the worker still reads it beside the form
 
 
 def test_promise_and_result_stand_above_the_question(client) -> None:

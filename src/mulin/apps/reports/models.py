@@ -103,6 +103,8 @@ class Topic(models.Model):
     made_at = models.DateTimeField()
     voices = models.ManyToManyField(Voice, related_name="topics")
 
+    public_title: str  # annotated by `queries.topics.with_public_title`
+
     class Meta:
         db_table = "voice_topic"
         indexes = [models.Index(fields=["rank"], name="topic_rank")]

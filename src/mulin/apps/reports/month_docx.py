@@ -299,7 +299,7 @@ def _late(document: Document, late: Sequence[Matter], site: str) -> None:
 def _topics(document: Document, report: Report, site: str) -> None:
     for topic in report.topics:
         people = ngettext("%(n)s 个人", "%(n)s 个人", topic.people) % {"n": topic.people}
-        said, where = topic.words or _("（没有共同的词）"), topic.where or _("不止一处")
+        said, where = topic.public_title or _("还没有立成事项的一件事"), topic.where or _("不止一处")
         line = document.add_paragraph(f"{said} · {where} · ", style="List Bullet")
         _write(line, Cell(people, site + reverse("reports:topic", args=[topic.uuid])))
     if not report.topics:

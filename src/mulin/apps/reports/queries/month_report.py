@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.reports.models import MonthNote, Topic
 from mulin.apps.reports.queries import month
 from mulin.apps.reports.queries.month import Figures
+from mulin.apps.reports.queries.topics import with_public_title
 from mulin.apps.reports.rules.month import SECTIONS
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import as_of, categories, rates, urging
@@ -214,7 +215,7 @@ def _holders(late: list[Matter]) -> list[Holder]:
 
 
 def _topics(viewer: Viewer, place: str) -> QuerySet[Topic]:
-    found = gate.visible(Topic.objects.order_by("rank"), viewer, "list")
+    found = gate.visible(with_public_title(Topic.objects.order_by("rank")), viewer, "list")
     return (found.filter(place_path__below=place) if place else found)[:TOPICS]
 
 

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from django.db.models import Count, Q, QuerySet
 
 from mulin.apps.reports.models import Topic
+from mulin.apps.reports.queries.topics import with_public_title
 from mulin.apps.voice.models import Channel, Matter, Voice
 from mulin.apps.voice.queries import matters, rates
 from mulin.apps.voice.queries.counted import community, once
@@ -100,7 +101,7 @@ class Overview:
         for place, n in self.by_place():
             yield ("voices", "heard", place.path, "", n)
         for topic in self.topics:
-            yield ("topics", topic.words, topic.place_path, str(topic.uuid), topic.people)
+            yield ("topics", topic.public_title, topic.place_path, str(topic.uuid), topic.people)
         for which, rate in self.three.named():
             for part, n in (("good", rate.good), ("all", rate.n), ("silent", rate.silent)):
                 yield ("rates", str(which), "", part, n)
@@ -147,7 +148,7 @@ def overview(viewer: Viewer, *, month: Month, window: Narrow, now: datetime) -> 
     """Count it; a fixed number of questions whatever there is."""
     rows = matters.told(_soonest(now, week_end(now), seen=viewer.scope(SEE)), now=now)
     sees = sorted(grant.path for grant in viewer.grants if grant.verb == SEE)
-    topics = gate.visible(Topic.objects.order_by("rank"), viewer, "list")
+    topics = gate.visible(with_public_title(Topic.objects.order_by("rank")), viewer, "list")
     return Overview(
         month=month,
         made_at=now,

@@ -28,7 +28,7 @@ from mulin.apps.voice.queries import categories, classes, paging, routes, voices
 from mulin.apps.voice.queries.alike import Alike, alike
 from mulin.apps.voice.queries.categories import Suggested
 from mulin.apps.voice.queries.disclosures import disclosed_by
-from mulin.apps.voice.queries.from_speakers import VOICES, from_her, from_speakers, in_public
+from mulin.apps.voice.queries.from_speakers import VOICES, from_her, from_speakers, public_place
 from mulin.apps.voice.queries.matters import (
     ROWS,
     STATES,
@@ -116,7 +116,7 @@ def _beside(viewer: Viewer, voice: Voice, together: Sequence[str]) -> _Beside:
 
 def _open_form(voice: Voice, beside: _Beside, data: Any = None) -> OpenForm:
     today, units = local_day(timezone.now()), units_for(voice.place_path)
-    initial: dict[str, Any] = {"klass": "ordinary", "ask": OpenForm.ROUTED, "where": in_public(voice)}
+    initial: dict[str, Any] = {"klass": "ordinary", "ask": OpenForm.ROUTED, "where": public_place(voice)}
     if filed := voice.posted.service_code if hasattr(voice, "posted") else voice.category:
         initial["category"] = filed
     rows = beside.ticked or [one.row for one in beside.alike if isinstance(one.row, Voice)]

@@ -184,9 +184,9 @@ def from_her(voice: Voice, matter: Matter | None) -> list[Added]:
     return sorted(_added({voice.pk: voice}, matter, staff=True), key=lambda one: one.at, reverse=True)
 
 
-def in_public(voice: Voice) -> str:
-    """Where it is, as a worker may take it over for everybody: of a door no more than the building."""
-    if voice.spot is not None and voice.spot.kind == Kind.DOOR:
+def public_place(voice: Voice) -> str:
+    """The name of the known place that a voice is about, of a door only the building; never the speaker's own text."""
+    if voice.spot is not None:
         return without_door(voice.spot).title
-    hers = any(door.is_at(voice.place_path) for door in doors_in(voice.where))
-    return without_door(voice.place).title if hers else voice.where
+    at_her_door = any(door.is_at(voice.place_path) for door in doors_in(voice.where))
+    return without_door(voice.place).title if at_her_door else ""
