@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import date, datetime, time, timedelta
 from typing import Any
 
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.sharing.actions import cataloguing, lending, setup
+from mulin.apps.sharing.actions import cataloguing, lending, reserving, setup, waiting
 from mulin.apps.sharing.actions.cataloguing import Facts
-from mulin.apps.sharing.models import Copy, Station
+from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.core.access.actions import issue_card
 from mulin.core.access.models import Card
 from mulin.core.gate import SYSTEM, Viewer
@@ -19,7 +19,8 @@ from mulin.core.groups.actions import appoint, found_group
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
-from mulin.core.records import checks
+from mulin.core.records import checks, owed
+from tests.figures import day, moment
 from tests.world import World, build
 
 DAY = timedelta(days=1)
@@ -50,6 +51,10 @@ def sound() -> bool:
     return not list(checks.findings())
 
 
+def stored(loan: Loan) -> Loan:
+    return Loan.objects.get(pk=loan.pk)
+
+
 @dataclass
 class Town:
     world: World
@@ -66,11 +71,22 @@ class Town:
         self.now += timedelta(**span)
         return self
 
+    def at(self, when: str) -> Town:
+        self.now = moment(when)
+        return self
+
     def add(
         self, title: str, station: Station | None = None, *, barcode: str = "", count: int = 1, **facts: Any
     ) -> Copy:
         said = Facts(title, **facts)
         return cataloguing.add(facts=said, station=station or self.city, barcode=barcode, count=count, **self.how)
+
+    def add_room(self, name: str) -> Copy:
+        return self.add(name, kind="room", facility=facility(name, self.world.gh, "activity"))
+
+    def set_rule(self, starts_on: str, **figures: Any) -> None:
+        usual = {"kind": "book", "most": 5, "days": 30, "renewals": 2, "least_age": 0, "source": "居委会定的"}
+        setup.set_rule(station=self.city, starts_on=day(starts_on), **usual | figures, **self.how)
 
     def person(self, name: str, born: int = 1960) -> Person:
         return add_person(name=name, place=self.world.yx, birth_year=born, by=SYSTEM, now=self.now)
@@ -80,6 +96,27 @@ class Town:
 
     def back(self, copy: Copy, station: Station | None = None) -> lending.Returned:
         return lending.take_back(copy=copy, station=station or copy.station, **self.how)
+
+    def ask(self, copy: Copy, person: Person) -> Loan:
+        return waiting.ask(item=copy.item, person=person, station=copy.station, by=own(person), now=self.now)
+
+    def reserve(
+        self, copy: Copy, person: Person, first: str, last: str = "", *, hours: tuple[int, ...] = (), weeks: int = 1
+    ) -> list[Loan]:
+        wish = reserving.Wish(day(first), day(last or first), *map(time, hours), weeks=weeks)
+        return reserving.reserve(item=copy.item, person=person, wish=wish, by=own(person), now=self.now)
+
+    def promise(self, *args: Any, **kwargs: Any) -> list[Loan]:
+        """Reserve, and have the keeper agree."""
+        return reserving.agree(loan=self.reserve(*args, **kwargs)[0], **self.how).given
+
+    def record(self, copy: Copy, count: int = 1, **columns: Any) -> None:
+        """Write past loans directly, for tests of sums."""
+        usual = {"state": "back", "asked_at": self.now, "due_on": self.now.date()}
+        Loan.objects.bulk_create(Loan(item=copy.item, station=copy.station, **usual | columns) for _ in range(count))
+
+    def due_days(self, kind: str) -> list[str]:
+        return [str(task.due) for task in owed.waiting(self.world.clerk, now=self.now, only=kind)]
 
 
 def town() -> Town:

@@ -1,0 +1,220 @@
+"""Lending and renewing at the desk, on both sides of each figure."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.sharing.actions import lending
+from mulin.apps.sharing.models import Copy, Loan
+from mulin.apps.sharing.queries import loans, stations
+from mulin.core.people.models import Person
+from mulin.core.places.models import Facility
+from tests.apps.sharing.shelves import Town, stored
+from tests.figures import day, moment, refusal_of
+
+USUAL = "（还没有另定，照通常的规矩）。"
+
+
+@pytest.fixture
+def town(town: Town) -> Town:
+    return town.at("2027-03-01 10:00")
+
+
+def renew(town: Town, loan: Loan, when: str, **more: bool) -> tuple[str, str, int]:
+    """The refusal, and the due day and count of renewals afterwards."""
+    refusal = refusal_of(lending.renew, loan=loan, **town.at(when).how, **more)
+    return refusal, str(stored(loan).due_on), stored(loan).renewals
+
+
+@pytest.mark.parametrize("when", ["2027-03-01 00:00", "2027-03-01 23:59"])
+def test_a_book_is_lent_for_30_days_a_tool_for_7_and_a_vehicle_for_2(town: Town, when: str) -> None:
+    for kind in ("book", "tool", "vehicle"):
+        town.at(when).lend(town.add(kind, kind=kind), town.world.wang)
+    assert list(Loan.objects.order_by("pk").values_list("due_on", "out_at", "ends_at", "overruled")) == [
+        (day("2027-03-30"), moment(when), None, False),
+        (day("2027-03-07"), moment(when), moment("2027-03-08"), False),
+        (day("2027-03-02"), moment(when), moment("2027-03-03"), False),
+    ]
+
+
+def test_the_sixth_book_is_refused_and_only_her_own_books_that_are_out_count(town: Town) -> None:
+    wang, books = town.world.wang, [town.add(f"书{n}") for n in range(7)]
+    town.lend(town.add("梯子", kind="tool"), wang)
+    town.ask(town.add("等的书"), wang)
+    town.lend(town.add("书4"), town.world.li)
+    assert [town.lend(book, wang).against for book in books[:5]] == [[]] * 5
+    refused = town.lend(books[5], wang)
+    assert (refused.loan, refused.against, refused.firm) == (None, [f"同一类已经有 5 件，一次最多 5 件{USUAL}"], False)
+    town.back(books[0])
+    assert town.lend(books[5], wang).loan.overruled is False
+    assert town.lend(books[6], wang, anyway=True).loan.overruled is True
+
+
+def test_a_tool_is_lent_from_14_and_a_vehicle_from_18(town: Town) -> None:
+    ladder, tricycle = town.add("梯子", kind="tool"), town.add("三轮车", kind="vehicle")
+    young = town.lend(ladder, town.person("小满", 2014))
+    assert (young.loan, young.firm) == (None, False)
+    assert town.lend(ladder, town.person("小雪", 2013)).loan.state == "out"
+    young = town.lend(tricycle, town.person("立夏", 2010), anyway=True)
+    assert (young.loan, young.firm) == (None, True)
+    assert town.lend(tricycle, town.person("立秋", 2009)).loan.state == "out"
+
+
+def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
+    book, ladder = town.add("老街"), town.add("梯子", kind="tool")
+    for copy in (book, ladder):
+        town.lend(copy, town.world.wang)
+    town.at("2027-03-01 10:00:04.999")
+    assert town.lend(book, town.world.li).loan.state == "asked"
+    refused = town.lend(ladder, town.world.li, anyway=True)
+    assert (refused.against, refused.firm) == (["刚刚借给别人了。"], True)
+    lent = town.at("2027-03-01 10:00:05").lend(book, town.world.li)
+    assert (lent.back, lent.loan.state) == (True, "out")
+
+
+def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
+    loan = town.lend(town.add("老街"), town.world.wang).loan
+    assert renew(town, loan, "2027-03-01 23:59") == ("", "2027-03-30", 0)
+    assert renew(town, loan, "2027-03-02 00:00") == ("", "2027-03-31", 1)
+    assert renew(town, loan, "2027-03-02 18:00") == ("", "2027-03-31", 1)
+    assert renew(town, loan, "2027-04-05 10:00") == ("", "2027-05-04", 2)
+    assert renew(town, loan, "2027-05-01 10:00") == (f"最多续借 2 次{USUAL}", "2027-05-04", 2)
+    assert (stored(loan).overruled, stored(loan).ends_at) == (False, None)
+    assert renew(town, loan, "2027-05-01 10:00", anyway=True) == ("", "2027-05-30", 3)
+    assert stored(loan).overruled
+    town.back(loan.copy)
+    assert renew(town, loan, "2027-05-02 10:00") == ("现在没有借着，不用续借。", "2027-05-30", 3)
+
+
+def test_scanning_her_own_book_renews_it(town: Town) -> None:
+    book = town.add("老街")
+    town.lend(book, town.world.wang)
+    lent = town.at("2027-03-20 10:00").lend(book, town.world.wang)
+    assert (lent.again, lent.loan.due_on, Loan.objects.count()) == (True, day("2027-04-18"), 1)
+
+
+def test_renewing_never_shortens_a_loan_and_does_nothing_on_its_first_day(town: Town) -> None:
+    loan = town.lend(town.add("老街"), town.world.wang).loan
+    town.set_rule("2027-03-01", days=40)
+    assert renew(town, loan, "2027-03-01 18:00") == ("", "2027-03-30", 0)
+    town.set_rule("2027-03-02", days=10)
+    assert renew(town, loan, "2027-03-10 10:00") == ("", "2027-03-30", 0)
+    assert renew(town, loan, "2027-03-22 10:00") == ("", "2027-03-31", 1)
+
+
+def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town) -> None:
+    here, there = town.add("老街"), town.add("老街", town.village)
+    loan = town.lend(here, town.world.wang).loan
+    town.lend(there, town.keeper)
+    town.ask(there, town.world.li)
+    assert renew(town, loan, "2027-03-02 10:00") == ("", "2027-03-31", 1)
+    town.ask(here, town.person("小满"))
+    assert renew(town, loan, "2027-03-03 10:00") == ("有读者在等这本书。", "2027-03-31", 1)
+
+
+@pytest.mark.parametrize(
+    ("promised", "refusal", "due", "ends"),
+    [
+        ("2027-03-08", "后面已经答应借给别人了。", "2027-03-07", "2027-03-08"),
+        ("2027-03-09", "", "2027-03-08", "2027-03-09"),
+        ("2027-03-13", "", "2027-03-11", "2027-03-12"),
+    ],
+)
+def test_a_tool_is_renewed_up_to_the_eve_of_a_promised_day(
+    town: Town, promised: str, refusal: str, due: str, ends: str
+) -> None:
+    ladder = town.add("梯子", kind="tool")
+    loan = town.lend(ladder, town.world.wang).loan
+    town.promise(ladder, town.world.li, promised)
+    assert renew(town, loan, "2027-03-05 10:00")[:2] == (refusal, due)
+    assert stored(loan).ends_at == moment(ends)
+
+
+def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
+    def lend_before(promised: str, **more: bool) -> lending.Lent:
+        ladder = town.add(f"梯子 {promised} {more}", kind="tool")
+        town.promise(ladder, town.person(f"邻居{Loan.objects.count()}"), promised)
+        lent = town.lend(ladder, town.world.wang, **more)
+        town.back(ladder)
+        return lent
+
+    dues = [str(lend_before(promised).loan.due_on) for promised in ("2027-03-02", "2027-03-07", "2027-03-08")]
+    assert dues == ["2027-03-01", "2027-03-06", "2027-03-07"]
+    assert lend_before("2027-03-01").against == ["今天已经答应借给别人了。"]
+    assert lend_before("2027-03-01", anyway=True).loan.due_on == day("2027-03-01")
+
+
+def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town: Town) -> None:
+    ladder = town.add("梯子", kind="tool")
+    (loan,) = town.promise(ladder, town.world.wang, "2027-03-10", "2027-03-11")
+    for when in ("2027-03-08 23:59", "2027-03-12 00:00"):
+        assert "最早可以提前一天" in refusal_of(lending.hand_over, loan=loan, copy=ladder, **town.at(when).how)
+    lending.hand_over(loan=loan, copy=ladder, **town.at("2027-03-09 00:00").how)
+    assert Loan.objects.values_list("state", "due_on", "starts_at", "ends_at").get() == (
+        "out",
+        day("2027-03-11"),
+        moment("2027-03-09"),
+        moment("2027-03-12"),
+    )
+
+
+def test_the_limit_does_not_hold_back_what_was_promised(town: Town) -> None:
+    first, second = (town.add(title, kind="vehicle") for title in ("三轮车", "板车"))
+    town.promise(first, town.world.wang, "2027-03-01")
+    town.lend(second, town.world.wang)
+    loan = town.lend(first, town.world.wang).loan
+    assert (loan.due_on, loan.overruled) == (day("2027-03-01"), False)
+
+
+def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town) -> None:
+    hall = town.add_room("礼堂")
+    assert town.lend(hall, town.world.wang, anyway=True).against == ["场地要先约好日子，再来拿钥匙。"]
+    (loan,) = town.promise(hall, town.world.wang, "2027-03-01", hours=(14, 16))
+    town.lend(hall, town.world.wang)
+    town.at("2027-03-01 13:59").back(hall)
+    assert (stored(loan).state, stored(loan).out_at) == ("ready", None)
+    town.lend(hall, town.world.wang)
+    town.at("2027-03-01 14:00").back(hall)
+    assert (stored(loan).state, stored(loan).closed_at) == ("back", moment("2027-03-01 14:00"))
+
+
+def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
+    book = town.add("老街")
+    loan = town.lend(book, town.world.wang).loan
+    lending.lose(loan=loan, **town.at("2027-04-10 10:00").how)
+    assert (stored(loan).state, stored(loan).closed_at, loans.stock(book.item)) == ("lost", town.now, 0)
+    town.back(book)
+    assert (stored(loan).state, Copy.objects.get().state, loans.stock(book.item)) == ("back", "kept", 1)
+
+
+def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within_14_days(town: Town) -> None:
+    town.lend(town.add("老街"), town.world.wang)
+    town.at("2027-03-03 10:00").lend(town.add("渡口"), town.world.li)
+
+    def late(on: str) -> list[str]:
+        return sorted(Loan.objects.filter(loans.late(day(on))).values_list("person__name", flat=True))
+
+    assert [late("2027-03-30"), late("2027-03-31")] == [[], ["王桂芳"]]
+    assert town.at("2027-03-30 23:59").due_days("sharing.late") == []
+    assert town.at("2027-03-31 00:00").due_days("sharing.late") == ["2027-04-13"]
+    assert town.at("2027-04-20 10:00").due_days("sharing.late") == ["2027-04-13"]
+    Person.objects.filter(name="李志强").update(left_on=day("2027-03-04"))
+    assert late("2027-03-04") == ["李志强"]
+
+
+def test_a_rule_holds_from_its_day_for_its_kind_and_is_never_backdated(town: Town) -> None:
+    assert refusal_of(town.set_rule, "2027-02-28") == "新的规矩只能从今天或以后的日子算起。"
+    town.set_rule("2027-03-01", days=20)
+    town.set_rule("2027-03-05", days=10, most=4, renewals=3, least_age=6)
+    town.set_rule("2027-03-01", days=1, item=town.add("地图册").item)
+    days = [stations.terms_by_kind(town.city, day(on))["book"].days for on in ("2027-02-28", "2027-03-04")]
+    terms = stations.terms_by_kind(town.city, day("2027-03-05"))
+    assert (days, terms["tool"].days) == ([30, 20], 7)
+    assert (terms["book"].most, terms["book"].days, terms["book"].renewals, terms["book"].least_age) == (4, 10, 3, 6)
+    assert town.at("2027-03-05 00:00").lend(town.add("老街"), town.world.wang).loan.due_on == day("2027-03-14")
+
+
+def test_a_station_serves_on_the_last_day_of_its_facility(town: Town) -> None:
+    Facility.objects.filter(pk=town.city.facility_id).update(ends_on=day("2027-03-01"))
+    assert list(stations.serving(day("2027-03-01"))) == [town.city, town.village]
+    assert list(stations.serving(day("2027-03-02"))) == [town.village]

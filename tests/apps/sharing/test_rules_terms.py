@@ -1,0 +1,145 @@
+"""The terms of a loan, and how many of a thing are free, on both sides of each figure."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from mulin.apps.sharing.models import Loan, Rule
+from mulin.apps.sharing.rules.terms import Terms, holding, span, spare, touches
+
+TERMS = Terms(most=3, days=7, renewals=1, least_age=14, why="规矩")
+
+
+def may(day: int, hour: int = 0, minute: int = 0) -> datetime:
+    return datetime(2027, 5, day, hour, minute, tzinfo=ZoneInfo("Asia/Shanghai"))
+
+
+def loan(starts: datetime, ends: datetime, state: str = "ready", due: int = 31) -> Loan:
+    return Loan(state=state, asked_at=may(1), starts_at=starts, ends_at=ends, due_on=date(2027, 5, due))
+
+
+def rule(pk: int, starts: int, *, station: int | None = None, item: int | None = None) -> Rule:
+    figures = {"most": 4, "days": 21, "renewals": 3, "least_age": 6}
+    return Rule(pk=pk, starts_on=date(2027, 5, starts), station_id=station, item_id=item, source=f"第{pk}条", **figures)
+
+
+@pytest.mark.parametrize(
+    ("kind", "figures"),
+    [("book", (5, 30, 2, 0)), ("tool", (3, 7, 1, 14)), ("vehicle", (1, 2, 0, 18)), ("room", (3, 3, 0, 18))],
+)
+def test_the_usual_terms_hold_without_a_rule(kind: str, figures: tuple[int, int, int, int]) -> None:
+    assert holding([], kind) == Terms(*figures, why="还没有另定，照通常的规矩")
+
+
+@pytest.mark.parametrize(
+    ("winner", "loser", "why"),
+    [
+        (rule(1, 1, station=1, item=1), rule(2, 9, station=1), "这一样东西的规矩：第1条"),
+        (rule(1, 1, station=1), rule(2, 9), "这个借用点的规矩：第1条"),
+        (rule(1, 9), rule(2, 8), "全街道的规矩：第1条"),
+        (rule(2, 9), rule(1, 9), "全街道的规矩：第2条"),
+    ],
+    ids=["item before station", "station before sub-district", "later day", "set later"],
+)
+def test_the_most_specific_and_then_the_latest_rule_holds(winner: Rule, loser: Rule, why: str) -> None:
+    assert holding([winner, loser], "book") == holding([loser, winner], "book") == Terms(4, 21, 3, 6, why)
+
+
+def test_age_is_counted_by_the_year_of_birth() -> None:
+    refusal = "要满 14 岁才能借（规矩）。请家里的大人来借。"
+    assert TERMS.too_young(2013, date(2026, 12, 31)) == refusal
+    assert TERMS.too_young(2013, date(2027, 1, 1)) == ""
+    assert TERMS.too_young(2012, date(2027, 1, 1)) == ""
+    assert TERMS.too_young(None, date(2027, 1, 1)) == ""
+
+
+def test_one_more_is_refused_from_the_limit_on() -> None:
+    assert TERMS.too_many(2) == ""
+    assert TERMS.too_many(3) == "同一类已经有 3 件，一次最多 3 件（规矩）。"
+    assert TERMS.too_many(4) == "同一类已经有 4 件，一次最多 3 件（规矩）。"
+
+
+def test_a_limit_of_none_means_not_for_lending() -> None:
+    assert Terms(0, 7, 1, 14, "规矩").too_many(0) == "这个只能在这里用，不外借（规矩）。"
+
+
+def test_the_longest_loan_is_allowed_and_a_day_more_is_not() -> None:
+    assert [TERMS.too_long(days) for days in (6, 7, 8)] == ["", "", "一次最多借 7 天（规矩）。"]
+
+
+@pytest.mark.parametrize(
+    ("days", "today", "due"),
+    [
+        (1, date(2027, 5, 10), date(2027, 5, 10)),
+        (7, date(2027, 5, 10), date(2027, 5, 16)),
+        (30, date(2026, 12, 16), date(2027, 1, 14)),
+        (30, date(2027, 2, 1), date(2027, 3, 2)),
+        (30, date(2028, 2, 1), date(2028, 3, 1)),
+    ],
+)
+def test_the_day_of_lending_is_the_first_day(days: int, today: date, due: date) -> None:
+    assert Terms(3, days, 1, 0, "").last_day(today) == due
+
+
+def test_a_loan_without_hours_runs_from_asking_to_the_end_of_its_due_day() -> None:
+    assert span(Loan(asked_at=may(1, 9), due_on=date(2027, 5, 10))) == (may(1, 9), may(11))
+    assert span(loan(may(3, 14), may(3, 16))) == (may(3, 14), may(3, 16))
+
+
+@pytest.mark.parametrize(
+    ("starts", "ends", "expected"),
+    [
+        (may(10, 12), may(10, 14), False),
+        (may(10, 12), may(10, 14, 1), True),
+        (may(10, 15, 59), may(10, 18), True),
+        (may(10, 16), may(10, 18), False),
+        (may(9), may(12), True),
+    ],
+)
+def test_times_that_only_meet_do_not_overlap(starts: datetime, ends: datetime, *, expected: bool) -> None:
+    assert touches(loan(may(10, 14), may(10, 16)), starts, ends, may(1)) is expected
+
+
+@pytest.mark.parametrize(
+    ("state", "now", "starts", "expected"),
+    [
+        ("out", may(10, 17), may(10, 18), False),
+        ("out", may(11), may(11, 23, 59), True),
+        ("out", may(11), may(12), False),
+        ("ready", may(11), may(11, 9), False),
+    ],
+    ids=["due today", "late: today", "late: tomorrow", "never fetched"],
+)
+def test_a_late_thing_is_gone_until_midnight(state: str, now: datetime, starts: datetime, *, expected: bool) -> None:
+    assert touches(loan(may(10, 14), may(10, 16), state, due=10), starts, may(13), now) is expected
+
+
+@pytest.mark.parametrize(
+    ("days", "left"),
+    [
+        ([], 3),
+        ([(5, 10), (20, 25)], 3),
+        ([(5, 11)], 2),
+        ([(10, 12), (12, 14), (14, 20)], 2),
+        ([(10, 13), (12, 14)], 1),
+        ([(5, 20), (11, 12), (15, 16)], 1),
+        ([(5, 20), (6, 20), (19, 25)], 0),
+        ([(10, 20)] * 4, -1),
+    ],
+)
+def test_spare_things_are_counted_at_the_busiest_moment(days: list[tuple[int, int]], left: int) -> None:
+    assert spare(3, [loan(may(first), may(last)) for first, last in days], may(10), may(20), may(1)) == left
+
+
+def test_only_what_is_kept_or_out_is_not_spare() -> None:
+    left = {state: spare(1, [loan(may(10), may(12), state)], may(10), may(12), may(1)) for state in Loan.State.values}
+    assert left == {"asked": 1, "ready": 0, "out": 0, "back": 1, "lost": 1, "missed": 1, "dropped": 1}
+
+
+def test_a_late_thing_is_not_spare_today() -> None:
+    late = [loan(may(1), may(6), "out", due=5)]
+    assert spare(1, late, may(10, 9), may(11), may(10, 9)) == 0
+    assert spare(1, late, may(11), may(12), may(10, 9)) == 1

@@ -1,0 +1,102 @@
+"""Labels, the catalogue, boxes and stocktaking, on both sides of each figure."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.sharing import news
+from mulin.apps.sharing.actions import boxes, stocktaking
+from mulin.apps.sharing.models import Box, Copy
+from mulin.apps.sharing.queries import catalogue, stock
+from mulin.core.news import Span
+from tests.apps.sharing.shelves import Town
+from tests.figures import moment, refusal_of
+
+
+@pytest.fixture
+def town(town: Town) -> Town:
+    return town.at("2027-03-01 07:00")
+
+
+def titles(box: Box) -> list[str]:
+    return sorted(box.copies.values_list("item__title", flat=True))
+
+
+def test_each_station_numbers_its_labels_from_one_without_gaps(town: Town) -> None:
+    town.add("老街", count=2)
+    town.add("有条码的", barcode="TS001")
+    town.add("渡口")
+    town.add("渡口", town.village)
+    codes = list(Copy.objects.order_by("pk").values_list("barcode", flat=True))
+    assert codes == ["1010000011", "1010000028", "TS001", "1010000035", "1020000018"]
+
+
+def test_one_to_200_copies_are_listed_at_once_and_a_barcode_is_for_one(town: Town) -> None:
+    refused = [bool(refusal_of(town.add, "老街", count=count)) for count in (0, 1, 200, 201)]
+    assert (refused, Copy.objects.count()) == ([True, False, False, True], 201)
+    assert "一个条码只能登记一件" in refusal_of(town.add, "渡口", barcode="TS001", count=2)
+
+
+def test_a_main_class_ends_where_the_next_begins(town: Town) -> None:
+    for call in ("J", "I25", "H9", "I247.5/12", "I", "I247.5/9"):
+        town.add(call, call_number=call)
+    assert [item.title for item in catalogue.found(letter="I")] == ["I", "I247.5/9", "I247.5/12", "I25"]
+
+
+def test_the_newspaper_counts_the_new_books_of_its_time_and_names_the_latest_six(town: Town) -> None:
+    town.at("2027-03-01 00:00").add("上一期的")
+    for number in range(1, 7):
+        town.at("2027-03-01 00:01").add(f"书{number}", count=2)
+    town.add("梯子", kind="tool")
+    town.add("别处的", town.village)
+    town.at("2027-04-01 00:00").add("书7")
+    town.at("2027-04-01 00:01").add("下一期的")
+    (piece,) = news.pieces(Span("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))
+    assert piece.text[0] == "桂花图书室新上架13本书，有《书7》《书6》《书5》《书4》《书3》《书2》。"
+
+
+def test_a_box_is_filled_with_the_longest_unread_titles_that_the_target_lacks(town: Town) -> None:
+    town.add("那边也有", town.village)
+    town.add("那边也有")
+    town.ask(town.add("有人等", count=2), town.world.wang)
+    for title, when in (("丙", "2027-03-04"), ("乙", "2027-03-03"), ("甲", "2027-03-02")):
+        town.at(when).add(title, count=2)
+    filled = [boxes.new_box(station=town.city, target=town.village, fill=fill, **town.how) for fill in (0, 2)]
+    assert list(map(titles, filled)) == [[], ["乙", "甲"]]
+
+
+def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Town) -> None:
+    town.add("老街", count=200)
+    many, one_more = list(Copy.objects.all()), town.add("渡口")
+    box = boxes.new_box(station=town.village, target=town.city, **town.how)
+    assert "空的" in refusal_of(boxes.move, box=box, station=town.village, **town.how)
+    box = boxes.new_box(station=town.city, target=town.village, **town.how)
+    assert boxes.pack(box=box, copies=many, **town.how) == []
+    assert refusal_of(boxes.pack, box=box, copies=[one_more], **town.how) == "一个书箱最多装 200 本。"
+    boxes.pack(box=box, copies=many[:3], out=True, **town.how)
+    assert town.due_days("sharing.box") == []
+    assert boxes.move(box=box, station=town.city, **town.how)[1] == 197
+    assert town.due_days("sharing.box") == ["2027-03-08"]
+    assert boxes.move(box=box, station=town.village, **town.at("2027-03-03 10:00").how)[1] == 197
+    assert (town.due_days("sharing.box"), Copy.objects.filter(seen_at=town.now).count()) == ([], 197)
+
+
+def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Town) -> None:
+    scanned, missing = town.add("甲"), town.add("乙")
+    stocktaking.sight(station=town.city, scans=[scanned.barcode, "4711"], **town.how)
+    town.at("2027-03-01 07:01").add("丙")
+    assert list(stock.missing(stock.running(town.city))) == [missing]
+    ended = stocktaking.finish(station=town.city, **town.how)
+    assert (ended.seen, ended.missing, ended.ended_at) == (1, 1, town.now)
+    assert not Copy.objects.filter(state="lost").exists()
+
+
+def test_no_more_is_written_off_than_was_seen(town: Town) -> None:
+    town.add("甲", count=3)
+    first, second, _third = Copy.objects.order_by("pk").values_list("barcode", flat=True)
+    stocktaking.sight(station=town.city, scans=[first], **town.how)
+    assert "没扫到的比扫到的还多" in refusal_of(stocktaking.finish, station=town.city, write_off=True, **town.how)
+    town.add("乙")
+    stocktaking.sight(station=town.city, scans=[second], **town.how)
+    ended = stocktaking.finish(station=town.city, write_off=True, **town.how)
+    assert (ended.seen, ended.missing, Copy.objects.filter(state="lost").count()) == (2, 2, 2)
