@@ -1,0 +1,52 @@
+"""Activities on dates that are written out. Unless said otherwise, they are announced on 1 March 2027, a Monday."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from itertools import count
+from typing import Any
+
+from mulin.apps.culture.actions import planning
+from mulin.apps.culture.actions.planning import When, Words
+from mulin.apps.culture.models import Activity, Occasion
+from mulin.core.gate import SYSTEM
+from mulin.core.places.models import Facility
+from mulin.core.records import owed
+from tests.figures import day, moment
+from tests.world import World
+
+NOW = "2027-03-01 07:00"
+_orders = count(1000)
+
+
+def add_room(name: str, seats: int | None = None, starts_on: str = "2020-01-01", ends_on: str = "") -> Facility:
+    days = {"starts_on": day(starts_on), "ends_on": day(ends_on) if ends_on else None}
+    return Facility.objects.create(
+        need="activity", name=name, place_path="BG/GH/", capacity=seats, lat_e7=0, lon_e7=0, **days
+    )
+
+
+def when(starts: str, minutes: int = 120, room: Facility | None = None, helpers: int = 0) -> When:
+    return When(moment(starts), moment(starts) + timedelta(minutes=minutes), room, "二楼", helpers)
+
+
+def announce(world: World, *dates: str | When, now: str = NOW, **more: Any) -> Activity:
+    usual = {"kind": "course", "words": Words("手机课"), "place": world.gh, "by": SYSTEM}
+    wanted = [when(one) if isinstance(one, str) else one for one in dates]
+    return planning.announce(when=wanted, now=moment(now), **usual | more)
+
+
+def on(activity: Activity, now: str = NOW) -> dict[str, Any]:
+    """The arguments that every action on an activity takes."""
+    return {"number": activity.number, "by": SYSTEM, "now": moment(now)}
+
+
+def record(activity: Activity, starts: str, minutes: int = 120, **columns: Any) -> Occasion:
+    """Write a past occasion directly, for tests of sums."""
+    one = when(starts, minutes)
+    usual = {"starts_at": one.starts, "ends_at": one.ends, "changed_at": moment(NOW), "rolled_at": one.ends}
+    return Occasion.objects.create(activity=activity, order=next(_orders), **usual | columns)
+
+
+def due_days(world: World, kind: str, now: str) -> list[str]:
+    return [str(task.due) for task in owed.waiting(world.clerk, now=moment(now), only=kind)]

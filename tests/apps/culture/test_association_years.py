@@ -1,0 +1,126 @@
+"""An association's year and its terms, on both sides of each day."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from mulin.apps.culture.actions import associations as actions
+from mulin.apps.culture.models import Association, FilingRule, Presence, YearAccount
+from mulin.apps.culture.queries import associations as queries
+from mulin.apps.culture.rules import filing
+from mulin.core.groups.models import Membership
+from mulin.core.people.models import Person
+from mulin.core.records import money
+from tests.apps.culture.classes import neighbours
+from tests.apps.culture.fixed_dates import announce, due_days, record
+from tests.figures import day, moment, refusal_of
+from tests.world import World
+
+EDGES = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00")
+
+
+def found(world: World, now: str = "2026-03-01 07:00", name: str = "桂花合唱团") -> Association:
+    about = actions.About(name, "culture", "leisure", "唱歌")
+    return actions.found(about=about, place=world.gh, leader=world.li, by=world.worker, now=moment(now))
+
+
+def test_dates_count_from_new_year_to_new_year(world: World) -> None:
+    choir = found(world)
+    practice = announce(world, "2027-03-10 09:00", kind="practice", group=choir.group)
+    for starts, minutes, came in zip(EDGES, (10, 20, 40, 80), (1, 2, 4, 8), strict=True):
+        one = record(practice, starts, minutes, came=came)
+        Presence.objects.bulk_create(Presence(occasion=one, person=who, helped=True) for who in (world.wang, world.li))
+    year = queries.counted(choir, 2027, day("2028-02-01"))
+    assert (year.held, year.minutes, year.came, year.people, year.helped_minutes) == (2, 60, 6, 2, 120)
+
+
+def test_money_counts_from_new_year_to_new_year_and_the_rest_is_brought_forward(world: World) -> None:
+    choir, sums = found(world), []
+    for edge, fen in zip(EDGES, (1, 2, 4, 8), strict=True):
+        sums.append(money.Sum("grant", 1000 * fen, day(edge[:10]), incoming=True))
+        sums.append(money.Sum("goods", 10 * fen, day(edge[:10]), incoming=False))
+    money.record(choir.thread, sums, by=world.worker, now=moment("2028-02-01"))
+    year = queries.counted(choir, 2027, day("2028-02-01"))
+    assert (year.fen_before, year.fen_in, year.fen_out) == (990, 6000, 60)
+
+
+def test_members_are_those_of_the_last_day_or_of_today(world: World) -> None:
+    choir, people = found(world), neighbours(world.door, 7)
+    starts = ("2027-12-31", "2028-01-01", *["2027-01-01"] * 5)
+    ends = (None, None, "2027-12-31", "2028-01-01", "2028-01-01", None, None)
+    Membership.objects.bulk_create(
+        Membership(group=choir.group, person=who, starts_on=first, ends_on=last)
+        for who, first, last in zip(people, starts, ends, strict=True)
+    )
+    for who, left in ((people[5], "2027-12-31"), (people[6], "2028-01-01")):
+        Person.objects.filter(pk=who.pk).update(left_on=left)
+    assert [queries.counted(choir, 2027, day(today)).members for today in ("2027-12-30", "2028-02-01")] == [6, 5]
+    assert queries.members(choir).count() == 3
+
+
+def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
+    year = queries.Year(10, 2, 92, 12, 3, 93, fen_before=100_00, fen_in=30_50, fen_out=200_00)
+    assert dict(year.lines) == {
+        "成员人数": "10",
+        "活动次数": "2",
+        "活动了几小时": "1.5",
+        "到场人次": "12",
+        "来过的居民人数": "3",
+        "义工帮忙几小时": "1.6",
+        "上年结余": "100 元",
+        "收入": "30.5 元",
+        "支出": "200 元",
+        "结余": "−69.5 元",
+    }
+    assert [replace(year, fen_out=fen).lines[-1][1] for fen in (130_50, 130_51)] == ["0 元", "−0.01 元"]
+
+
+def test_an_active_association_entered_before_july_owes_its_account_by_the_end_of_march(world: World) -> None:
+    june, july = found(world, "2026-06-30 23:59"), found(world, "2026-07-01 00:00", "桂花舞蹈队")
+    assert due_days(world, "culture.account", "2027-01-01 00:00") == []
+    Association.objects.update(state=filing.FILED)
+    assert [queries.owes(row, 2026) for row in queries.rows().order_by("pk")] == [True, False]
+    assert list(Association.objects.filter(queries.owing(2026))) == [june]
+    assert set(Association.objects.filter(queries.owing(2027))) == {june, july}
+    actions.post(number=june.number, year=2026, by=world.worker, now=moment("2026-12-31 23:59"))
+    assert YearAccount.objects.get().whole is False
+    assert [due_days(world, "culture.account", now) for now in ("2026-12-31 23:59", "2027-01-01")] == [
+        [],
+        ["2027-03-31"],
+    ]
+    actions.post(number=june.number, year=2026, by=world.worker, now=moment("2027-01-01 00:00"))
+    assert YearAccount.objects.values_list("whole", "posted_on").get() == (True, day("2027-01-01"))
+    assert due_days(world, "culture.account", "2027-01-01") == []
+
+
+def test_only_years_from_its_first_to_this_one_are_posted(world: World) -> None:
+    how = {"number": found(world, "2026-01-01 00:00").number, "by": world.worker, "now": moment("2027-01-01 00:00")}
+    assert [year for year in range(2025, 2029) if not refusal_of(actions.post, year=year, **how)] == [2026, 2027]
+
+
+def test_the_latest_terms_of_a_step_hold_from_their_day() -> None:
+    rules = [
+        FilingRule(pk=pk, step=step, starts_on=day(first), members=members, fen=0)
+        for pk, step, first, members in (
+            (1, "filed", "2027-03-01", 7),
+            (2, "filed", "2027-03-01", 8),
+            (3, "filed", "2027-01-01", 6),
+            (4, "registered", "2027-04-01", 30),
+        )
+    ]
+    days = ("2026-12-31", "2027-01-01", "2027-02-28", "2027-03-01", "2027-04-01")
+    assert [queries.terms("filed", day(on), rules).members for on in days] == [10, 6, 6, 8, 8]
+
+
+def test_filing_lies_not_in_the_future_and_registering_not_before_filing(world: World) -> None:
+    how = {"number": found(world).number, "by": world.clerk, "now": moment("2026-04-10 00:00")}
+    for step in ("filed", "registered"):
+        actions.set_terms(
+            step=step, terms=filing.Terms(day("2026-01-01"), 1, 0, (), "办法"), by=how["by"], now=how["now"]
+        )
+
+    def file(step: str, on: str) -> str:
+        return refusal_of(actions.file, step=step, papers=(), on=day(on), code="50000000000000000T", **how)
+
+    assert [file("filed", "2026-04-11"), file("filed", "2026-04-10")] == ["这一天还没到。办好了以后再记。", ""]
+    assert [file("registered", "2026-04-09"), file("registered", "2026-04-10")] == ["登记的日子不能比备案早。", ""]

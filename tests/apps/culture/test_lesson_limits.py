@@ -1,0 +1,52 @@
+"""Sizes and days of lessons and their uploads."""
+
+from __future__ import annotations
+
+import shutil
+from types import SimpleNamespace
+
+import pytest
+
+from mulin.apps.culture.actions import lessons, uploading
+from mulin.apps.culture.models import Upload
+from tests.apps.culture.fixed_dates import NOW, due_days
+from tests.figures import moment, refusal_of
+from tests.world import World
+
+GB = 1_073_741_824
+
+
+@pytest.fixture
+def number(world: World) -> str:
+    return lessons.begin(
+        words=lessons.Words("量血压", "先歇五分钟。"), place=world.gh, by=world.worker, now=moment(NOW)
+    ).number
+
+
+def begin_upload(world: World, number: str, size: int) -> str:
+    piece = {"size": size, "mark": "m", "offset": 0, "data": [b"ID3"]}
+    return refusal_of(uploading.receive, number=number, by=world.worker, now=moment(NOW), **piece)
+
+
+def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
+    world: World, number: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    disk = SimpleNamespace(free=13 * GB)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: disk)
+    assert begin_upload(world, number, 0) == "这个文件是空的。"
+    assert begin_upload(world, number, 4 * GB + 1) == "文件太大了，最多 4 GB。请分成几课。"
+    assert begin_upload(world, number, 4 * GB) == "磁盘上放不下这个文件。请告诉管系统的人。"
+    disk.free += 1
+    assert begin_upload(world, number, 4 * GB) == ""
+
+
+def test_an_unfinished_upload_is_kept_for_seven_days(world: World, number: str) -> None:
+    begin_upload(world, number, 9999)
+    for now, left in (("2027-03-08 07:00", 1), ("2027-03-08 07:01", 0)):
+        uploading.sweep(now=moment(now))
+        assert Upload.objects.count() == left
+
+
+def test_a_lesson_is_reviewed_within_three_days(world: World, number: str) -> None:
+    lessons.send(number=number, by=world.worker, now=moment("2027-03-02 07:00"))
+    assert due_days(world, "culture.review", "2027-03-02 08:00") == ["2027-03-05"]

@@ -1,0 +1,130 @@
+"""Announcing and changing dates, on both sides of each figure."""
+
+from __future__ import annotations
+
+from datetime import time, timedelta
+
+from mulin.apps.culture.actions import dates, planning
+from mulin.apps.culture.actions.planning import Seats, When
+from mulin.apps.culture.forms.planning import DatesForm
+from mulin.apps.culture.models import Occasion
+from mulin.apps.culture.queries import activities
+from mulin.core.gate import SYSTEM
+from tests.apps.culture.fixed_dates import NOW, add_room, announce, on, when
+from tests.figures import day, moment, refusal_of
+from tests.world import World
+
+
+def test_which_dates_can_be_announced(world: World) -> None:
+    past, far = "已经过去了，请核对日期。", "最远只能排到一年半以后，请核对年份。"
+    helpers, closed = "一场最多请 200 位帮手。", "礼堂那一天不能用，请换个地方。"
+    hall = add_room("礼堂", starts_on="2027-04-01", ends_on="2027-04-30")
+    for one in (
+        when("2027-03-01 00:00"),
+        when("2027-03-02 09:00", 1),
+        when("2027-03-02 22:00", 120),
+        when("2028-09-01 07:00"),
+        when("2027-03-02 09:00", helpers=200),
+        when("2027-04-01 00:00", room=hall),
+        when("2027-04-30 22:00", room=hall),
+    ):
+        assert refusal_of(announce, world, one) == "", one
+    for one, refusal in (
+        (when("2027-02-28 22:00"), past),
+        (when("2027-03-02 09:00", 0), "结束比开始还早，请核对时间。"),
+        (when("2027-03-02 22:00", 121), "一场要在当天结束。跨天的，请分成几场。"),
+        (when("2028-09-01 07:01"), far),
+        (when("2027-03-02 09:00", helpers=201), helpers),
+        (when("2027-03-02 09:00", helpers=-1), helpers),
+        (when("2027-03-31 22:00", room=hall), closed),
+        (when("2027-05-01 00:00", room=hall), closed),
+    ):
+        assert refusal_of(announce, world, one).endswith(refusal), one
+
+
+def test_an_activity_has_at_most_400_dates_numbered_in_order_of_time(world: World) -> None:
+    first = when("2027-03-02 09:00")
+    days = [When(first.starts + timedelta(days=n), first.ends + timedelta(days=n), spot="二楼") for n in range(401)]
+    practice = announce(world, *days[398::-1], kind="practice")
+    assert refusal_of(dates.add, when=days[399:], **on(practice)) == "一个活动最多排 400 场，请另开一期。"
+    dates.add(when=days[399:400], **on(practice))
+    assert list(practice.occasions.order_by("starts_at").values_list("order", flat=True)) == list(range(1, 401))
+
+
+def test_weekly_dates_are_seven_days_apart() -> None:
+    form = DatesForm.__new__(DatesForm)  # only the step from cleaned data to dates is tested
+    typed = {"day": day("2027-03-02"), "starts": time(9), "ends": time(11), "room": "", "spot": "二楼", "helpers": None}
+    form.rooms, form.cleaned_data = {}, typed | {"weeks": 3}
+    assert form.when() == [when("2027-03-02 09:00"), when("2027-03-09 09:00"), when("2027-03-16 09:00")]
+    form.cleaned_data = typed | {"weeks": None}
+    assert form.when() == [when("2027-03-02 09:00")]
+
+
+def test_dates_at_one_spot_may_meet_but_not_overlap(world: World) -> None:
+    course = announce(world, "2027-03-10 09:00")
+    starts = ("07:01", "10:59", "07:00", "11:00")
+    refused = [refusal_of(dates.add, when=[when(f"2027-03-10 {at}")], **on(course)) for at in starts]
+    assert [text[-11:] for text in refused] == ["这个时候已经排了一场。", "这个时候已经排了一场。", "", ""]
+
+
+def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World) -> None:
+    hall = add_room("礼堂")
+    course = announce(world, when("2027-03-10 09:00", room=hall))
+
+    def count(first: str, last: str) -> int:
+        return len(list(activities.rooms_taken([hall.pk], moment(f"2027-03-10 {first}"), moment(f"2027-03-10 {last}"))))
+
+    assert [count("08:00", "09:00"), count("08:00", "09:01"), count("10:59", "12:00"), count("11:00", "12:00")] == [
+        0,
+        1,
+        1,
+        0,
+    ]
+    dates.cancel(order=1, why="停电", **on(course))
+    assert count("08:00", "12:00") == 0
+
+
+def test_places_and_closing_time_follow_from_the_smallest_room_and_the_first_date(world: World) -> None:
+    big, small = add_room("礼堂", 50), add_room("小间", 12)
+    course = announce(world, when("2027-03-17 09:00", room=small), when("2027-03-10 09:00", room=big))
+    assert (course.places, course.kept, course.closes_at, course.stage) == (12, 0, moment("2027-03-07 17:00"), "open")
+    tomorrow = announce(world, when("2027-03-02 09:00", room=small), now="2027-03-01 11:01")
+    assert (tomorrow.places, tomorrow.closes_at, tomorrow.stage) == (None, None, "fits")
+
+
+def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
+    one = when("2027-03-10 09:00", room=add_room("小间", 12))
+
+    def refusal(places: int = 12, kept: int = 0, closes: str = "2027-03-07 17:00") -> str:
+        text = refusal_of(announce, world, one, seats=Seats(places, kept, moment(closes)))
+        Occasion.objects.update(cancelled=True)
+        return text
+
+    assert [refusal(12), refusal(13)] == ["", "小间只坐得下 12 位，名额却有 13 个。"]
+    assert [refusal(kept=11), refusal(kept=12), refusal(kept=-1)] == ["", *["留出的名额要比总名额少。"] * 2]
+    assert [refusal(closes="2027-03-01 08:00"), refusal(closes="2027-03-09 23:59")] == ["", ""]
+    assert "不到一小时" in refusal(closes="2027-03-01 07:59")
+    assert "头一次的前一天截止" in refusal(closes="2027-03-10 00:00")
+
+
+def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: World) -> None:
+    starts = ("2027-03-09 22:00", "2027-03-10 00:00", "2027-03-10 22:00", "2027-03-11 00:00")
+    fair = announce(world, *starts, kind="stall")
+    dates.change_day(day=day("2027-03-10"), to=day("2027-03-13"), why="下雨", **on(fair))
+    moved = [when(at) for at in ("2027-03-09 22:00", "2027-03-13 00:00", "2027-03-13 22:00", "2027-03-11 00:00")]
+    assert list(fair.occasions.order_by("order").values_list("starts_at", "ends_at")) == [
+        (one.starts, one.ends) for one in moved
+    ]
+    dates.change_day(day=None, why="不办了", **on(fair, "2027-03-11 02:00"))
+    assert list(fair.occasions.order_by("order").values_list("cancelled", flat=True)) == [False, True, True, False]
+
+
+def test_the_outcome_is_written_once_the_last_date_has_ended(world: World) -> None:
+    course = announce(world, "2027-03-10 09:00", "2027-03-17 09:00")
+    dates.cancel(order=2, why="停电", **on(course))
+    early, in_time = (
+        refusal_of(planning.report, outcome="很好", **on(course, now))
+        for now in ("2027-03-10 10:59", "2027-03-10 11:00")
+    )
+    assert (early, in_time) == ("还有没办完的场次，办完了再写。", "")
+    assert activities.read(course.number, SYSTEM, moment(NOW)).row.thread.state == "reported"

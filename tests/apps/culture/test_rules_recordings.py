@@ -1,0 +1,96 @@
+"""What a recording is by its bytes, and which bytes a player asks for."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+import pytest
+
+from mulin.apps.culture.rules.recordings import Broken, Tracks, blank_metadata, byte_range, container, tracks
+
+NO_TRACKS = Tracks(frozenset(), frozenset())
+
+
+def box(name: bytes, *inner: bytes) -> bytes:
+    return (8 + sum(map(len, inner))).to_bytes(4) + name + b"".join(inner)
+
+
+def wide_box(name: bytes, inner: bytes) -> bytes:
+    return (1).to_bytes(4) + name + (16 + len(inner)).to_bytes(8) + inner
+
+
+def track(kind: bytes, codec: bytes) -> bytes:
+    table = box(b"minf", box(b"hdlr", bytes(8), b"alis"), box(b"stbl", box(b"stsd", bytes(12), codec, b"more")))
+    return box(b"trak", box(b"mdia", box(b"hdlr", bytes(8), kind, b"more"), table))
+
+
+def nested(depth: int) -> bytes:
+    return box(b"moov", nested(depth - 1)) if depth else b""
+
+
+def test_the_container_is_read_from_the_first_bytes() -> None:
+    heads = {
+        "mp4": [b"1234ftypisom", b"1234moov", b"1234mdat", b"1234wide"],
+        "mp3": [b"ID3", b"\xff\xfb", b"\xff\xe2\x00", b"\xff\xf3\x00"],
+        "other": [b"RIFF1234AVI LIST", b"RIFF1234WAVEfmt ", b"\x1aE\xdf\xa3", b"OggS", b"#!AMR", b"\xff\xf1"],
+        "": [
+            *(b"1234ftyp" + brand + b"more" for brand in (b"heic", b"heix", b"mif1", b"avif")),
+            *(b"", b"\xff", b"\xff\xd8\xff", b"\xfe\xfb", b"%PDF-1.7", b"RIFF1234WEBP", b"12345678WAVE"),
+        ],
+    }
+    assert {kind: [head for head in some if container(head) == kind] for kind, some in heads.items()} == heads
+
+
+def test_the_codecs_of_film_and_sound_are_told_apart() -> None:
+    index = box(b"moov", track(b"vide", b"avc1"), track(b"soun", b"mp4a"), track(b"text", b"tx3g"))
+    found = tracks(BytesIO(box(b"ftyp") + index + box(b"mdat", bytes(100))))
+    assert found == Tracks(frozenset({b"avc1"}), frozenset({b"mp4a"}))
+
+
+def test_a_box_may_have_a_wide_size_or_run_to_the_end() -> None:
+    inner = track(b"vide", b"hvc1")
+    for data in (wide_box(b"mdat", bytes(9)) + wide_box(b"moov", inner), bytes(4) + b"moov" + inner):
+        assert tracks(BytesIO(data)).film == {b"hvc1"}
+
+
+def test_an_empty_index_spare_bytes_and_seven_levels_are_whole() -> None:
+    for data in (box(b"moov"), box(b"moov") + b"1234567", nested(7)):
+        assert tracks(BytesIO(data)) == NO_TRACKS
+
+
+@pytest.mark.parametrize(
+    "data",
+    [b"", box(b"mdat"), box(b"moov", bytes(8))[:-1], (7).to_bytes(4) + b"moov", nested(8)],
+    ids=["empty", "no index", "cut off", "smaller than its head", "eight levels"],
+)
+def test_boxes_that_do_not_add_up_are_broken(data: bytes) -> None:
+    with pytest.raises(Broken):
+        tracks(BytesIO(data))
+
+
+def test_metadata_is_overwritten_and_nothing_else_moves() -> None:
+    long, film = 2 * 2**20 + 5, box(b"mdat", b"film")
+    file = BytesIO(box(b"uuid", b"x" * long) + box(b"moov", box(b"udta", b"here")) + wide_box(b"meta", b"me") + film)
+    blank_metadata(file)
+    blank = box(b"free", bytes(long)) + box(b"moov", box(b"free", bytes(4))) + wide_box(b"free", bytes(2)) + film
+    assert (file.getvalue() == blank) is True  # a failure shall not print two megabytes
+
+
+def test_a_range_includes_its_last_byte_and_ends_with_the_file() -> None:
+    asked = {
+        " bytes=10-19 ": range(10, 20),
+        "bytes=0-0": range(1),
+        "bytes=90-": range(90, 100),
+        "bytes=90-99": range(90, 100),
+        "bytes=90-100": range(90, 100),
+        "bytes=99-": range(99, 100),
+        "bytes=100-": range(0),
+        "bytes=-1": range(99, 100),
+        "bytes=-101": range(100),
+        "bytes=-0": range(0),
+        "bytes=4-3": None,
+        "bytes=-": None,
+        "bytes=0-1,5-6": None,
+        "lines=1-2": None,
+    }
+    assert {header: byte_range(100, header) for header in asked} == asked
