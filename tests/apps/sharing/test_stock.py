@@ -65,6 +65,15 @@ def test_a_box_is_filled_with_the_longest_unread_titles_that_the_target_lacks(to
     assert list(map(titles, filled)) == [[], ["乙", "甲"]]
 
 
+def test_many_copies_of_one_title_do_not_leave_a_box_short(town: Town) -> None:
+    oldest = town.add("甲", count=10)
+    for title in ("乙", "丙"):
+        town.after(days=1).add(title)
+    box = boxes.new_box(station=town.city, target=town.village, fill=2, **town.how)
+    assert titles(box) == ["乙", "甲"]
+    assert oldest in box.copies.all()
+
+
 def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Town) -> None:
     town.add("老街", count=200)
     many, one_more = list(Copy.objects.all()), town.add("渡口")

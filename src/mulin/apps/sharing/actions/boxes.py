@@ -51,7 +51,9 @@ def new_box(*, station: Station, target: Station, by: Viewer, now: datetime, fil
         there = Copy.objects.filter(station=target, state=Copy.State.KEPT).values("item")
         wanted = Loan.objects.filter(station=station, state__in=WAITING).values("item")
         rows = _free(station).filter(box=None).exclude(Q(item__in=there) | Q(item__in=wanted)).order_by("seen_at", "pk")
-        chosen = dict(rows.values_list("item", "pk")[: 4 * fill])  # one of each title
+        chosen: dict[int, int] = {}
+        for item, copy in rows.values_list("item", "pk") if fill else ():
+            chosen.setdefault(item, copy)  # one of each title
         Copy.objects.filter(pk__in=list(chosen.values())[:fill]).update(box=box)
         idempotency.settle(key, str(box.uuid))
     return box
