@@ -110,3 +110,15 @@ def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town)
     assert [(stored(loan).state, stored(loan).why) for loan in rows] == [("dropped", "left")] * 2
     undo_leaving(town, wang, "2027-03-05 23:59")
     assert [standing(loan) for loan in rows] == [("dropped", "2027-03-04"), ("asked", "2027-03-05")]
+
+
+@pytest.mark.parametrize(("undone", "due"), [("2027-03-05 10:00", "2027-06-03"), ("2027-03-20 10:00", "2027-06-18")])
+def test_a_reader_wrongly_marked_as_gone_waits_ninety_days_for_the_book_kept_for_her(
+    town: Town, undone: str, due: str
+) -> None:
+    book, wang = town.add("老街"), town.world.wang
+    loan = town.ask(book, wang)
+    mark_as_left(town, wang)
+    town.lend(book, town.world.li)
+    undo_leaving(town, wang, undone)
+    assert standing(loan) == ("asked", due)

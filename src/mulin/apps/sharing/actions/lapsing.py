@@ -13,7 +13,7 @@ from mulin.apps.sharing.actions import notices
 from mulin.apps.sharing.actions.waiting import close, lock, serve
 from mulin.apps.sharing.models import WAITING, Kind, Loan
 from mulin.apps.sharing.queries.loans import JOINS
-from mulin.apps.sharing.rules.terms import NOTICE
+from mulin.apps.sharing.rules.terms import NOTICE, WAITS
 from mulin.core.events import PersonLeft, PersonStayed
 from mulin.core.records.days import local_day
 
@@ -78,9 +78,12 @@ def on_person_left(event: PersonLeft) -> None:
 
 def on_person_stayed(event: PersonStayed) -> None:
     """What was dropped by the mistake is asked for again, in her old place."""
+    today = local_day(event.at)
     dropped = Loan.objects.filter(person__uuid=event.person, why=Why.LEFT, closed_at__gte=event.left_at)
     for key in sorted(set(dropped.values_list("item", flat=True))):
         item = lock(key)
-        ahead = dropped.filter(item=item, due_on__gte=local_day(event.at))
+        if item.is_book:  # the days of a copy that was kept for her are not those of waiting for the next
+            dropped.filter(item=item, copy__isnull=False).update(due_on=today + WAITS)
+        ahead = dropped.filter(item=item, due_on__gte=today)
         ahead.update(state=State.ASKED, why="", copy=None, closed_at=None, confirm_by=None, reminded=False)
         serve(item, event.at)
