@@ -58,6 +58,13 @@ def test_a_certificate_sums_the_dates_she_came_to_as_a_learner(world: World) -> 
     assert year_of(world.wang, moment("2027-01-01"), moment("2028-01-01")) == [(course, 2, 135)]
 
 
+def test_a_date_at_midnight_belongs_to_the_year_that_begins(world: World) -> None:
+    course = announce(world, "2027-03-10 09:00")
+    for starts, minutes in (("2027-01-01 00:00", 30), ("2028-01-01 00:00", 60)):
+        Presence.objects.create(occasion=record(course, starts, minutes), person=world.wang)
+    assert year_of(world.wang, moment("2027-01-01"), moment("2028-01-01")) == [(course, 1, 30)]
+
+
 def test_a_roll_expects_who_had_signed_up_by_its_end(world: World) -> None:
     course = announce(world, "2027-03-10 09:00")
     for name, at in (("赵春兰", "2027-03-10 11:00"), ("钱春兰", "2027-03-10 11:01")):

@@ -138,8 +138,9 @@ class Taken(NamedTuple):
 
 
 def year_of(person: Person, first: datetime, last: datetime) -> list[Taken]:
-    """What she came to between two moments, the latest first. Her shifts are on her savings card."""
-    rows = Presence.objects.filter(person=person, helped=False, occasion__starts_at__range=(first, last))
+    """What she came to from one moment up to another, the latest first. Her shifts are on her savings card."""
+    rows = Presence.objects.filter(occasion__starts_at__gte=first, occasion__starts_at__lt=last)
+    rows = rows.filter(person=person, helped=False)
     found: dict[int, Taken] = {}
     for row in rows.select_related("occasion__activity__thread").order_by("-occasion__starts_at"):
         one = found.get(row.occasion.activity_id) or Taken(row.occasion.activity, 0, 0)
