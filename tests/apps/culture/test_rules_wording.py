@@ -23,7 +23,7 @@ def test_a_day_that_is_kept_has_its_year() -> None:
 
 
 def test_minutes_are_said_as_hours_and_minutes() -> None:
-    said = {60: "1 小时", 61: "1 小时 1 分钟", 119: "1 小时 59 分钟", 1500: "25 小时"}
+    said = {0: "0 小时", 59: "59 分钟", 60: "1 小时", 61: "1 小时 1 分钟", 119: "1 小时 59 分钟", 1500: "25 小时"}
     assert {minutes: wording.length(minutes) for minutes in said} == said
 
 

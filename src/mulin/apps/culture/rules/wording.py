@@ -39,6 +39,8 @@ def long_day(day: date) -> str:
 def length(minutes: int) -> str:
     """2 小时 30 分钟."""
     whole, rest = divmod(minutes, 60)
+    if rest and not whole:
+        return _("%(n)s 分钟") % {"n": rest}
     said = {"h": whole, "m": rest}
     return _("%(h)s 小时 %(m)s 分钟") % said if rest else _("%(h)s 小时") % said
 
