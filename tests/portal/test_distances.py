@@ -29,7 +29,6 @@ from mulin.core.records.definitions import Case, Shape, shifted
 from mulin.core.records.models import Measured, Thread
 from mulin.core.refusals import Refusal
 from mulin.project import nightly, verifying
-from mulin.project.bench.pages.measuring import questions
 from tests import town
 from tests.apps.care.town import person
 from tests.apps.surveys.surveys import codes, homes
@@ -37,6 +36,7 @@ from tests.apps.voice.test_rates import Street
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import text_of
 from tests.portal import recount
+from tests.queries import no_query_per_row
 from tests.world import NOON, World, build, later
 
 MARCH, APRIL = date(2026, 3, 1), date(2026, 4, 1)
@@ -188,7 +188,8 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     rows = page("answered/rows")
     assert (rows.count("：是"), rows.count("：不是")) == (good, n - good)
     for path in ("", *(f"{one.key}/" for one in every), "nearby/rows/"):
-        assert len(questions(lambda path=path: Client().get(f"/distances/{path}").content)) <= 12
+        with no_query_per_row():
+            Client().get(f"/distances/{path}")
     assert Client().get("/distances/helped/rows/").status_code == 404
     wall = "".join(text_of(Client().get("/distances.pdf").content).split())
     assert all(words in wall for words in (f"{n}件里有{good}件", "有6条当场答复", "有6条过了一天", "共1页"))

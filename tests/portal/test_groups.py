@@ -14,6 +14,7 @@ from mulin.core.groups.actions import edit_group, found_group
 from mulin.core.groups.models import Group
 from tests import world
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
 LIST = "/desk/groups/"
@@ -49,15 +50,13 @@ def test_a_worker_finds_her_own_units_and_those_of_the_street(worker: Client) ->
     assert "桂花新村物业" not in body(worker.get(f"{LIST}?q=自来水"))
 
 
-def test_the_list_asks_the_database_no_more_for_fifty(
-    town: world.World, clerk: Client, django_assert_max_num_queries: Any
-) -> None:
+def test_the_list_asks_the_database_no_more_for_fifty(town: world.World, clerk: Client) -> None:
     for number in range(50):
         found_group(
             key=f"street:{number}", kind="unit", name=f"单位{number}", place=town.street, by=SYSTEM, now=world.NOON
         )
     clerk.get(LIST)
-    with django_assert_max_num_queries(12):
+    with no_query_per_row():
         page = body(clerk.get(LIST))
     assert "55 个单位和组织" in page
     assert page.count('<th scope="row"') == 25

@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import date, datetime, timedelta
+from datetime import date, timedelta
 from typing import cast
 
 import pytest
 from django.core.cache import cache
-from django.db.models import Q, QuerySet
+from django.db.models import Q
 
 from mulin.apps.voice.actions import answering
 from mulin.apps.voice.models import Matter
 from mulin.core.access.actions import grant_role
 from mulin.core.access.hands import Hand
 from mulin.core.access.models import Login
-from mulin.core.gate import SYSTEM, Grant, Viewer
+from mulin.core.gate import SYSTEM
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct
 from mulin.core.places.models import Place
@@ -24,6 +24,7 @@ from mulin.core.records.days import midnight
 from tests.apps.surveys import surveys
 from tests.apps.voice.test_main_job import heard, opened
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import NOON, build, later
 
 pytestmark = pytest.mark.django_db
@@ -112,19 +113,27 @@ def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
     assert f"还没有人接手，{head}负责" in office.get("/desk/").text
 
 
-def test_a_kind_is_only_built_where_its_sign_stands(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_kind_that_still_names_a_sign_is_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     world = build()
     (judgement,) = (kind for kind in owed.kinds() if kind.name == "voice.judgement")
-    built: list[Viewer] = []
-
-    def rows(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
-        built.append(viewer)
-        return Matter.objects.all()
-
-    kind = replace(judgement, rows=rows, sign=owed.Sign(Matter, Q()))
+    with pytest.deprecated_call():
+        kind = replace(judgement, rows=lambda _viewer, _now: Matter.objects.all(), sign=owed.Sign(Matter, Q()))
     monkeypatch.setattr(owed, "_KINDS", {kind.name: kind})
-    assert owed.waiting(world.worker, now=later()) == []
-    opened(world, heard(world).voice.thread.number)
-    assert owed.waiting(Viewer(grants=(Grant(kind.verb, world.yx.path),)), now=later()) == []
-    assert len(owed.waiting(world.worker, now=later())) == 1
-    assert built == [world.worker]
+    number = heard(world).voice.thread.number
+    opened(world, number)
+    assert [task.key for task in owed.waiting(world.worker, now=later())] == [number]
+
+
+def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
+    world = build()
+    worker, counts = signed_in("gh-worker", "worker", world.gh), []
+    for more in (1, 8):
+        for _ in range(more):
+            number = heard(world).voice.thread.number
+            opened(world, number)
+            answering.promise(number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
+        worker.get("/desk/tasks/")
+        with no_query_per_row() as sent:
+            page = worker.get("/desk/tasks/").text
+        counts.append((page.count("刷墙"), len(sent)))
+    assert counts[1] == (9 * counts[0][0], counts[0][1])

@@ -22,6 +22,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import fragment_cache
 from tests import world
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
 
@@ -91,13 +92,11 @@ def _sent(part: str) -> int:
 
 
 @pytest.mark.parametrize("address", ["/", "/community/GH/", "/calendar/"])
-def test_a_public_page_asks_few_questions_and_is_light(
-    town: world.World, address: str, django_assert_max_num_queries: object
-) -> None:
+def test_a_public_page_asks_few_questions_and_is_light(town: world.World, address: str) -> None:
     a_talk(town)
     reader = signed_in("gh-colleague", "secretary", town.gh)
     reader.get(address)
-    with django_assert_max_num_queries(12):  # type: ignore[operator]
+    with no_query_per_row():
         text = body(address, reader)
     parts = set(re.findall(r'(?:href|src)="(/(?:static|face)/[^"#]+)', text))
     assert len(parts) > 4

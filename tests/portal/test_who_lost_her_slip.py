@@ -21,6 +21,7 @@ from mulin.core.people.models import Person
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Thread
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import World, build
 
 
@@ -124,11 +125,11 @@ def test_two_letters_of_a_name_are_enough_in_one_community(world: World) -> None
     assert str(world.wang.uuid) not in worker.get("/desk/people/?q=lzq").content.decode()
 
 
-def test_the_page_asks_the_same_few_questions(world: World, django_assert_max_num_queries: Any) -> None:
+def test_the_page_asks_the_same_few_questions(world: World) -> None:
     for number in range(25):
         say(world, f"第 {number} 件")
     worker = signed_in("gh-worker", "worker", world.gh)
-    with django_assert_max_num_queries(12):
+    with no_query_per_row():
         page = worker.get(f"/desk/people/{world.wang.uuid}/dealings/").content.decode()
     assert "第 24 件" in page
     assert "第 4 件" not in page

@@ -88,8 +88,13 @@ def join_at_later_points():
     from mulin.core import priorities
     from mulin.core.people import proofs, taking_part
     from mulin.core.places import bookings
-    from mulin.core.records import definitions
+    from mulin.core.records import definitions, owed
 
+    plots = apps.get_model(NAME, "Plot").objects
+    sign = owed.Sign(plots.model, models.Q(), "")
+    owed.recusals.append(owed.Recusal("", lambda viewer: plots.filter(crop="白菜"), "id", sign))
+    columns = {"day": "due", "text": models.Value("除草"), "key": "id"}
+    owed.register(owed.Kind("weeds", TITLE, "", lambda viewer, now: plots.all(), url=str, sign=sign, **columns))
     words = dict.fromkeys(("title", "sentence", "of", "nobody", "how"), TITLE)
     bookings.register(NAME, lambda rooms, first, last: [bookings.Booking(one, first, last, NAME) for one in rooms])
     proofs.register(NAME, lambda proof: 45)
@@ -147,7 +152,7 @@ def walk():
     assert TITLE in [one.title for one in news.gather(news.Span("BG/GH/", now, now))]
     assert TITLE in [one.what for one in dealings.latest(person, gate.SYSTEM, 100)]
     assert TITLE in [one.what for one in expected.spans([person.pk], now, now)[person.pk]]
-    assert "萝卜" in [one.text for one in owed.waiting(gate.PASSER_BY, now=now)]
+    assert {"萝卜", "除草"} <= {one.text for one in owed.waiting(gate.PASSER_BY, now=now)}
     assert jobs.ask(NAME, by=gate.SYSTEM, now=now).kind == NAME
     with transaction.atomic():
         events.publish(event := events.FileRemoved("00000000-0000-0000-0000-000000000000", now))

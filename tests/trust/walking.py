@@ -10,7 +10,7 @@ import io
 import os
 import re
 import shutil
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
@@ -35,10 +35,11 @@ from django.utils import timezone
 from mulin.core.access.models import Login
 from mulin.core.records.days import local_day
 from tests.pages import samples
+from tests.queries import statements
 from tests.world import photo
 
 SOAK = bool(os.environ.get("MULIN_SOAK"))
-# `make test` builds and walks this world once, on PostgreSQL, which refuses more. `make soak` walks it on SQLite.
+# `make test-full` builds and walks this world once, on PostgreSQL, which refuses more; `make soak` on SQLite.
 WALK = pytest.mark.postgresql if os.environ.get("DATABASE_URL") else pytest.mark.soak
 Cookies = dict[str, str]
 SHAPES = ("what", "kind", "name", "role", "value")  # arguments that make another page of the same view
@@ -235,19 +236,6 @@ def _open_again(key: str, session: dict[str, Any]) -> None:
 
 def _names(folder: Path) -> set[str]:
     return {name for _below, _folders, names in os.walk(folder) for name in names}
-
-
-@contextmanager
-def statements() -> Iterator[list[str]]:
-    """The SQL that is sent in here, without its values: Django's own record of it costs a second query for each."""
-    sent: list[str] = []
-
-    def note(execute: Callable[..., object], sql: str, *more: object) -> object:
-        sent.append(sql)
-        return execute(sql, *more)
-
-    with connection.execute_wrapper(note):
-        yield sent
 
 
 def _who(cookies: Cookies) -> str:

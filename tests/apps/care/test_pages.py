@@ -13,6 +13,7 @@ from mulin.apps.care.queries.mine import door_code
 from mulin.core.access.models import Look
 from tests.apps.care.town import by_card, helps, needs, paired
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import World, build
 
 pytestmark = pytest.mark.django_db
@@ -85,7 +86,7 @@ def test_paper_for_both_sides_the_door_and_the_way(world: World) -> None:
         assert answer.content.startswith(b"%PDF-"), name
 
 
-def test_pages_ask_at_most_twelve_questions(world: World, django_assert_max_num_queries: object) -> None:
+def test_pages_send_no_query_per_row(world: World) -> None:
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     (pair,) = paired(world)
@@ -99,14 +100,8 @@ def test_pages_ask_at_most_twelve_questions(world: World, django_assert_max_num_
     ]
     for client, path in pages:
         client.get(path)
-        with django_assert_max_num_queries(30) as asked:  # type: ignore[operator]
-            client.get(path)
-        rows = [
-            one["sql"]
-            for one in asked.captured_queries
-            if not one["sql"].startswith(("SAVEPOINT", "RELEASE", "BEGIN", "COMMIT"))
-        ]
-        assert len(rows) <= 12, (path, len(rows), rows)
+        with no_query_per_row():
+            assert client.get(path).status_code == 200
 
 
 def test_who_died_is_seen_by_no_helper_the_same_second(world: World) -> None:

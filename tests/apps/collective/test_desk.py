@@ -5,9 +5,7 @@ from __future__ import annotations
 from uuid import uuid4
 
 import pytest
-from django.db import connection
 from django.test import Client
-from django.test.utils import CaptureQueriesContext
 
 from mulin.apps.collective.actions import statements
 from mulin.apps.collective.models import Asset, Books, Contract, Stake
@@ -17,6 +15,7 @@ from mulin.core.meetings.models import Attendance
 from mulin.core.people.actions import add_person
 from mulin.core.records import figures, fragment_cache
 from tests.apps.collective.village import PAPER, acting, day, file
+from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.usefixtures("_verified")
 
@@ -77,9 +76,8 @@ def test_the_room_takes_a_proxy(village, keeper):
 def test_the_board_asks_no_more_for_more_contracts(village):
     for code in ("Z01", "Z02", "Z03", "Z05"):
         village.earlier(code, counts_from=day(200))
-    with CaptureQueriesContext(connection) as asked:
-        Client().get(f"/collective/{village.books.thread.number}/")
-    assert len(asked) <= 12
+    with no_query_per_row():
+        assert Client().get(f"/collective/{village.books.thread.number}/").status_code == 200
 
 
 def test_the_cached_board_follows_the_register_and_holds_no_stake(village, monkeypatch):

@@ -22,6 +22,7 @@ from mulin.core.records import checks
 from tests.apps.deliberation.story import FOR, MOTION, PEOPLE, Story
 from tests.apps.deliberation.test_public_pages import body
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import photo
 
 pytestmark = pytest.mark.django_db
@@ -135,12 +136,10 @@ def test_the_next_meeting_takes_up_what_is_left(story: Story, keeper: Client) ->
     assert "为这件事开过的会" in body(f"/t/{story.matter}/")
 
 
-def test_every_figure_of_a_year_leads_to_its_rows(
-    story: Story, keeper: Client, django_assert_max_num_queries: object
-) -> None:
+def test_every_figure_of_a_year_leads_to_its_rows(story: Story, keeper: Client) -> None:
     year = timezone.localtime(story.start).year
     keeper.get("/office/meetings/")
-    with django_assert_max_num_queries(12):  # type: ignore[operator]
+    with no_query_per_row():
         page = body(f"/office/meetings/?year={year}", keeper)
     links = re.findall(r'href="(/office/meetings/(\w+)/\?year=\d+&amp;place=[^"]+)">(\d+)<', page)
     found = {name: int(n) for _link, name, n in links}

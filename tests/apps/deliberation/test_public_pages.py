@@ -21,6 +21,7 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from tests.apps.deliberation.story import AGAINST, FOR, MOTION, PEOPLE, Story
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
 
@@ -53,20 +54,18 @@ def test_the_page_of_a_meeting_tells_the_whole_story(story: Story) -> None:
 
 
 @pytest.mark.parametrize("which", ["talk", "council"])
-def test_a_page_asks_few_questions_also_of_who_keeps_it(
-    story: Story, which: str, django_assert_max_num_queries: object
-) -> None:
+def test_a_page_asks_few_questions_also_of_who_keeps_it(story: Story, which: str) -> None:
     keeper = signed_in("gh-colleague", "secretary", story.place)
     number = getattr(story, which)
     address, work = f"/meetings/{number}/", reverse("meetings:keep", args=[number])
     keeper.get(address)
-    with django_assert_max_num_queries(12):  # type: ignore[operator]
+    with no_query_per_row():
         assert f'href="{work}"' in body(address, keeper)
 
 
-def test_a_resolution_and_the_list_of_them(story: Story, django_assert_max_num_queries: object) -> None:
+def test_a_resolution_and_the_list_of_them(story: Story) -> None:
     address = f"/resolutions/{story.resolution}/"
-    with django_assert_max_num_queries(12):  # type: ignore[operator]
+    with no_query_per_row():
         text = body(address)
     for word in (MOTION, "应到 12，在场能投票 10", "桂花新村物业", "消防通道上停满了车", "决议贴出来了"):
         assert word in text
@@ -92,12 +91,12 @@ def test_what_is_not_there_and_what_is_hidden_answer_alike(story: Story, address
     assert Client().get(address.format(council=story.council)).status_code == 404
 
 
-def test_the_list_asks_the_same_few_questions(story: Story, django_assert_max_num_queries: object) -> None:
+def test_the_list_asks_the_same_few_questions(story: Story) -> None:
     asked = []
     for first, last in ((0, 5), (5, 25)):
         for index in range(first, last):
             open_meeting(kind="talk", title=f"恳谈{index:02}", place=story.place, by=SYSTEM, now=timezone.now())
-        with django_assert_max_num_queries(12) as queries:  # type: ignore[operator]
+        with no_query_per_row() as queries:
             text = body("/meetings/")
         asked.append(len(queries))
     assert asked[0] == asked[1]

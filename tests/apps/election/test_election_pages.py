@@ -17,10 +17,10 @@ from mulin.apps.election.paper.frame import Frame
 from mulin.apps.election.views.paper import PRIVATE, PUBLIC
 from mulin.core.records import fragment_cache
 from mulin.engines import typeset
-from mulin.project.bench.pages.measuring import questions
 from tests.apps.election.polls import CREW, FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import text_of
+from tests.queries import no_query_per_row
 
 
 def seated(poll, role, client=None):
@@ -151,15 +151,14 @@ def counting_town(world):
     return poll.table().type("first", ["o-o-----"] * 2).type("second", ["o-o-----", "void"])
 
 
-def test_no_page_asks_more_than_twelve_questions(counting_town, world):
+def test_no_page_sends_a_query_per_row(counting_town, world):
     poll, office = counting_town, signed_in("office-1", "office", world.street)
     names = ("election", "wall", "mine", "keep", "register", "candidates", "day", "tables")
     pages = [(office, reverse(f"election:{name}", args=[poll.number])) for name in names]
-    asked = {}
     for client, path in (*pages, seated(poll, "first"), seated(poll, "scrutineer")):
-        assert client.get(path).status_code == 200
-        asked[path] = len(questions(lambda client=client, path=path: client.get(path).content))
-    assert {path: n for path, n in asked.items() if n > 12} == {}
+        client.get(path)
+        with no_query_per_row():
+            assert client.get(path).status_code == 200
 
 
 @pytest.mark.once

@@ -23,9 +23,9 @@ from mulin.core.people.actions import add_person
 from mulin.core.records import checks, owed
 from mulin.core.refusals import Refusal
 from mulin.engines.tally import Reading
-from mulin.project.bench.pages.measuring import questions
 from tests.apps.election.polls import CREW, FOUR_WIN, SEVEN, Poll
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 
 
 def heard(person):
@@ -74,7 +74,8 @@ def test_the_room_and_the_election_lead_to_each_other(hall, world):
     assert "还没有宣布开会" in day
     back = f'href="{reverse("election:election", args=[hall.number])}"'
     assert all(back in office.get(reverse(f"deliberation:{name}", args=[meeting])).text for name in ("room", "meeting"))
-    assert len(questions(lambda: office.get(reverse("deliberation:room", args=[meeting])).content)) <= 12
+    with no_query_per_row():
+        office.get(reverse("deliberation:room", args=[meeting]))
 
 
 def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
@@ -102,7 +103,8 @@ def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world
     for issued in (3, 4):
         town.open(issued, box=2, seal="2")
         assert ("发出的比领票的人多" in office.get(day).text) == (issued == 4)
-    assert len(questions(lambda: office.get(day).content)) <= 12
+    with no_query_per_row():
+        office.get(day)
 
 
 def test_voters_hear_of_proxies_and_of_the_mobile_box(town):

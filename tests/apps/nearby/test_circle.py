@@ -7,13 +7,13 @@ from datetime import timedelta
 import pytest
 from django.test import Client
 from django.urls import reverse
-from pytest_django import DjangoAssertNumQueries
 
 from mulin.apps.nearby.queries import circle
 from mulin.apps.nearby.rules.directions import told
 from mulin.core.places.models import Place
 from mulin.core.places.walking import Ground, ground
 from tests import town
+from tests.queries import no_query_per_row
 from tests.world import NOON, build
 
 pytestmark = pytest.mark.django_db
@@ -64,12 +64,10 @@ def test_the_way_is_told_as_a_neighbour_would(home: Place) -> None:
     assert "有台阶，没有坡道" in stopped.route.sentence
 
 
-def test_the_page_says_it_with_few_questions(
-    client: Client, home: Place, django_assert_max_num_queries: DjangoAssertNumQueries
-) -> None:
+def test_the_page_says_it_with_few_questions(client: Client, home: Place) -> None:
     address = reverse("nearby:building", args=[home.uuid])
     client.get(address)
-    with django_assert_max_num_queries(6):
+    with no_query_per_row():
         page = client.get(address).content.decode()
     assert "桂花菜场" in page
     assert "<svg" in page

@@ -22,6 +22,7 @@ from mulin.core.records.days import local_day
 from mulin.core.records.models import Entry, Thread
 from mulin.core.refusals import Changed, Refusal
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import NOON, World
 
 pytestmark = pytest.mark.django_db
@@ -167,7 +168,7 @@ def test_a_file_that_cannot_be_used_leaves_nothing(world: World) -> None:
     assert (answer.status_code, Method.objects.count()) == (302, 2)
 
 
-def test_the_whole_way_at_the_desk(world: World, django_assert_max_num_queries: object) -> None:
+def test_the_whole_way_at_the_desk(world: World) -> None:
     browser = signed_in("gh-colleague", "secretary", world.gh)
     typed = {**CARD.plain(), "steps": "贴图纸\n\n一条一条听", "place": "GH"}
     assert browser.post("/desk/methods/new/", typed | {"problem": ""}).status_code == 422
@@ -179,7 +180,7 @@ def test_the_whole_way_at_the_desk(world: World, django_assert_max_num_queries: 
     assert "学来以后改了什么" not in other.get(copy.replace("/desk/", "/")).content.decode()
     assert other.post(copy, typed).status_code == 422, "a copy says why it differs"
     assert other.post(copy, typed | {"why": "人少", "based_on": "1"}).status_code == 302
-    with django_assert_max_num_queries(12):  # type: ignore[operator]
+    with no_query_per_row():
         assert "两个晚上" in Client().get(f"/methods/{number}/").content.decode()
     assert Client().get(f"/methods/{number}/sheet.pdf").content[:5] == b"%PDF-"
     assert Client().get(f"/methods/{number}/method.json")["Content-Type"] == "application/json"

@@ -15,6 +15,7 @@ from mulin.core.people.models import Consent
 from tests.apps.press.test_writing import out
 from tests.browsers import signed_in
 from tests.pages import samples_press
+from tests.queries import no_query_per_row
 from tests.world import World, photo
 
 
@@ -120,18 +121,16 @@ def test_a_press_on_the_photo_says_what_must_stay(worker: Client) -> None:
     assert worker.post(at("cut", row, 1), {**said, "alt": " "}).status_code == 422
 
 
-def test_a_page_asks_at_most_twelve_questions(
-    world: World, office: Client, django_assert_max_num_queries: object
-) -> None:
+def test_no_page_sends_a_query_per_row(world: World, office: Client) -> None:
     samples_press.written()
     row = Article.objects.get(title=samples_press.LIGHT)
     everybody = ["/", "/news/", "/news/?place=BG/GH/", "/news/board/", at("article", row)]
     for path in everybody:
-        with django_assert_max_num_queries(12):  # type: ignore[operator]
+        with no_query_per_row():
             assert Client().get(path).status_code == 200
     for title in ("重阳节一起包饺子", "科普大学开课了", samples_press.LIGHT):
         one = Article.objects.get(title=title)
-        with django_assert_max_num_queries(16):  # type: ignore[operator]
+        with no_query_per_row():
             assert office.get(at("write", one)).status_code == 200
 
 

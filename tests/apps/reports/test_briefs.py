@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
-from contextlib import AbstractContextManager
 from datetime import timedelta
 
 import pytest
@@ -30,6 +28,7 @@ from mulin.core.refusals import Changed, Refusal
 from mulin.engines import typeset
 from tests.apps.reports.briefs import ASKING, PRIVATE, QUOTED, a_matter, deputy, done, published, two_matters
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
@@ -171,12 +170,10 @@ def test_it_says_how_long_it_has_waited_for_an_answer(world: World) -> None:
     assert "公布 11 天了，还没有答复。" in page_of(one)
 
 
-def test_a_brief_is_read_in_a_fixed_number_of_questions(
-    world: World, django_assert_max_num_queries: Callable[[int], AbstractContextManager[object]]
-) -> None:
+def test_a_brief_is_read_in_a_fixed_number_of_questions(world: World) -> None:
     one, _numbers = published(world)
     page_of(one)
-    with django_assert_max_num_queries(12):
+    with no_query_per_row():
         page_of(one)
 
 

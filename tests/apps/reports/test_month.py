@@ -33,6 +33,7 @@ from mulin.core.records.days import local_day, midnight
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.reports.briefs import a_matter, two_matters
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -286,21 +287,19 @@ def test_each_figure_of_a_community_is_compared(office: Client) -> None:
     assert [row.cells[1].text for row in document.tables[-1].rows if row.cells[0].text == "桂花新村社区"] == ["0\n3/—"]
 
 
-def test_a_month_not_yet_counted_takes_twelve_questions(office: Client, django_assert_max_num_queries: object) -> None:
+def test_a_month_not_yet_counted_sends_no_query_per_row(office: Client) -> None:
     cache.clear()
     office.get("/office/month/2026-07/")  # what all pages share; other months than those compared below
     office.get("/office/month/2026-03/rows/heard/")
     categories.name("repair")
-    with django_assert_max_num_queries(12):  # type: ignore[operator]
+    with no_query_per_row():
         assert office.get("/office/month/2026-03/").status_code == 200
 
 
-def test_a_month_is_counted_in_a_fixed_number_of_questions(
-    world: World, office: Client, django_assert_max_num_queries: object
-) -> None:
+def test_a_month_is_counted_in_a_fixed_number_of_questions(world: World, office: Client) -> None:
     for _more in range(2):
         office.get("/office/month/2026-03/")
-        with django_assert_max_num_queries(12):  # type: ignore[operator]
+        with no_query_per_row():
             office.get("/office/month/2026-03/")
         for n in range(6):
             a_matter(world, f"第 {n} 盏灯", intake.ANONYMOUS)

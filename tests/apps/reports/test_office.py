@@ -6,8 +6,6 @@ import csv
 import io
 import json
 import re
-from collections.abc import Callable
-from contextlib import AbstractContextManager
 
 import pytest
 from django.core.cache import cache
@@ -18,10 +16,10 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.matters import week_end
 from tests.apps.reports.briefs import a_matter, two_matters
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
-AT_MOST = Callable[[int], AbstractContextManager[object]]
 LIST = re.compile(r'href="(/office/list/\?state=[^"]+)">\D*?(\d+)')
 
 
@@ -77,16 +75,14 @@ def test_the_files_hold_the_figures_of_the_page(office: Client) -> None:
     assert {row["what"] for row in told["figures"] if row["section"] == "rates"} == {"answered", "solved", "satisfied"}
 
 
-def test_it_asks_a_fixed_number_of_questions(
-    world: World, office: Client, django_assert_max_num_queries: AT_MOST
-) -> None:
+def test_it_asks_a_fixed_number_of_questions(world: World, office: Client) -> None:
     for _more in range(2):
         office.get("/office/")
         cache_of_settings = "mulin.rate-rules"
         kept = cache.get(cache_of_settings)
         page_of(office)
         cache.set(cache_of_settings, kept)
-        with django_assert_max_num_queries(12):
+        with no_query_per_row():
             office.get("/office/")
         for n in range(6):
             a_matter(world, f"第 {n} 盏灯", intake.ANONYMOUS)

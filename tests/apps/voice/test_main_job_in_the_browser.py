@@ -16,6 +16,7 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.records.days import local_day
 from tests.browsers import signed_in
+from tests.queries import no_query_per_row
 from tests.world import World, photo
 
 
@@ -188,7 +189,7 @@ def test_two_workers_edit_one_matter(world: World) -> None:
     assert Matter.objects.get().description == "二楼坏了"
 
 
-def test_pages_cost_the_same_for_any_number_of_rows(world: World, django_assert_max_num_queries: object) -> None:
+def test_pages_cost_the_same_for_any_number_of_rows(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     for index in range(25):
         worker.post("/desk/say/", line(world, words=f"话 {index}", key=f"n{index}"))
@@ -209,7 +210,7 @@ def test_pages_cost_the_same_for_any_number_of_rows(world: World, django_assert_
         (worker, f"/desk/voice/{numbers[24]}/"),
     ]:
         client.get(path)
-        with django_assert_max_num_queries(12):  # type: ignore[operator]
+        with no_query_per_row():
             assert client.get(path).status_code == 200
 
 

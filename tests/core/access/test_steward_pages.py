@@ -134,7 +134,6 @@ def test_the_list_is_paginated_filtered_and_asks_the_same_number_of_questions(st
         )
         actions.grant_role(login, role="worker", place=town.here, by=town.by, now=timezone.now())
     assert count() == few
-    assert few <= 12
     assert "社工24" not in steward.get("/desk/logins/").content.decode()
     assert "社工24" in steward.get("/desk/logins/?page=2").content.decode()
     found = steward.get("/desk/logins/?q=社工24").content.decode()

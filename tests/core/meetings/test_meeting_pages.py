@@ -13,6 +13,7 @@ from mulin.core.records import checks
 from mulin.core.records.writing import writing
 from mulin.project.urls import urlpatterns as root
 from tests.core.nouns import NOW, build, client
+from tests.queries import no_query_per_row
 
 handler404 = "mulin.portal.errors.not_found"
 urlpatterns = [path("", include("mulin.core.meetings.urls")), *root]
@@ -59,15 +60,15 @@ def body(page):
 
 
 @pytest.mark.parametrize("rows", [5, 25])
-def test_a_page_asks_the_same_few_questions(town, number, secretary, rows, django_assert_max_num_queries):
+def test_a_page_asks_the_same_few_questions(town, number, secretary, rows):
     for index in range(rows):
         person = add_person(name=f"王{index:02}", place=town.at(f"3-{301 + index}"), by=SYSTEM, now=NOW)
         sign_in(number=number, person=person, by=SYSTEM, now=timezone.now())
         add_item(number=number, title=f"议题{index}", by=SYSTEM, now=timezone.now())
     secretary.get("/desk/meetings/")  # the duty telephone and one's seat are asked once a minute
-    with django_assert_max_num_queries(12):
+    with no_query_per_row():
         assert secretary.get(f"/desk/meetings/{number}/?q=王").status_code == 200
-    with django_assert_max_num_queries(12):
+    with no_query_per_row():
         assert secretary.get("/desk/meetings/").status_code == 200
 
 

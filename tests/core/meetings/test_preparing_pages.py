@@ -15,6 +15,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.records import checks
 from mulin.core.records.days import local_day
 from tests.core.nouns import NOW, build, client
+from tests.queries import no_query_per_row
 from tests.world import photo
 
 pytestmark = pytest.mark.django_db
@@ -138,7 +139,7 @@ def test_only_who_keeps_the_meeting_sees_its_list(town, desk):
         assert worker.get(page + part).status_code == 404
 
 
-def test_long_lists_ask_the_same_few_questions(town, desk, django_assert_max_num_queries):
+def test_long_lists_ask_the_same_few_questions(town, desk):
     page = begun(desk, town)
     desk.post(page + "item/", {"title": "北门装道闸"})
     desk.post(page + "roll/", {"names": "\n".join(f"成员{n}" for n in range(40)), "capacity": "member"})
@@ -146,7 +147,7 @@ def test_long_lists_ask_the_same_few_questions(town, desk, django_assert_max_num
         desk.post(page + "invitations/", guest)
     desk.get("/desk/meetings/")  # the duty telephone and one's seat are asked once a minute
     for part in ("", "roll/?q=王", "invitations/", "posted/", "items/1/material/", "call/"):
-        with django_assert_max_num_queries(12):
+        with no_query_per_row():
             assert desk.get(page + part).status_code == 200
 
 

@@ -10,6 +10,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, doubles
 from mulin.core.people.models import Person
 from tests.core.nouns import NOW, build, client
+from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
 LIST = "/desk/people/"
@@ -100,11 +101,11 @@ def test_who_is_let_in(town, worker):
 
 
 @pytest.mark.parametrize("rows", [2, 20])
-def test_the_list_asks_the_same_few_questions(town, worker, rows, django_assert_max_num_queries):
+def test_the_list_asks_the_same_few_questions(town, worker, rows):
     for number in range(rows):
         for _twice in range(2):
             add(town, f"居民{number:02}", birth_year=1950)
-    with django_assert_max_num_queries(12):
+    with no_query_per_row():
         assert worker.get(f"{LIST}alike/").content.decode().count("对照一下") == rows
 
 

@@ -7,6 +7,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.models import Consent, Delegation, Person
 from tests.core.nouns import NOW, TODAY, build, client
+from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
 LIST = "/desk/people/"
@@ -49,12 +50,12 @@ def test_who_is_let_in(town):
     assert steward.post(f"{LIST}{wang.uuid}/edit/").status_code == 404
 
 
-def test_the_list_asks_the_same_few_questions(town, worker, django_assert_max_num_queries):
+def test_the_list_asks_the_same_few_questions(town, worker):
     asked = []
     for first, last in ((0, 5), (5, 25)):
         for number in range(first, last):
             add(town, f"居民{number:02}", at=town.at(f"3-{301 + number}"))
-        with django_assert_max_num_queries(12) as queries:
+        with no_query_per_row() as queries:
             assert f"{last} 位居民" in worker.get(LIST).content.decode()
         asked.append(len(queries))
     assert asked[0] == asked[1]
@@ -63,13 +64,13 @@ def test_the_list_asks_the_same_few_questions(town, worker, django_assert_max_nu
 
 
 @pytest.mark.parametrize("rows", [5, 25])
-def test_a_person_page_asks_the_same_few_questions(town, worker, rows, django_assert_max_num_queries):
+def test_a_person_page_asks_the_same_few_questions(town, worker, rows):
     wang = add(town)
     other = add(town, "女儿")
     for number in range(rows):
         actions.give_consent(person=wang, purpose="photo", wording=f"第{number}句", by=SYSTEM, now=NOW)
         actions.delegate(principal=wang, delegate=other, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW)
-    with django_assert_max_num_queries(12):
+    with no_query_per_row():
         worker.get(f"{LIST}{wang.uuid}/")
 
 

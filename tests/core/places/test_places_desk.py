@@ -6,6 +6,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.places.actions import rename
 from mulin.core.places.models import Kind, Place
 from tests.core.nouns import NOW, build, client, place
+from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
 LIST = "/desk/places/"
@@ -88,14 +89,14 @@ def test_who_is_let_in(town, secretary):
     assert "3幢201" in body(secretary.get(LIST, {"q": "3幢２０１"}))
 
 
-def test_the_lists_ask_the_same_few_questions(town, secretary, django_assert_max_num_queries):
+def test_the_lists_ask_the_same_few_questions(town, secretary):
     asked = []
     for first, last in ((0, 5), (5, 25)):
         for number in range(first, last):
             place(town.gh, Kind.BUILDING, str(100 + number), f"桂{number}幢")
-        with django_assert_max_num_queries(12) as one:
+        with no_query_per_row() as one:
             secretary.get(f"{LIST}{town.gh.uuid}/")
-        with django_assert_max_num_queries(12) as two:
+        with no_query_per_row() as two:
             secretary.get(LIST, {"q": "桂"})
         asked.append((len(one), len(two)))
     assert asked[0] == asked[1]

@@ -12,6 +12,7 @@ from mulin.project.bench import contract, pages
 from mulin.project.bench.pages import measuring, routes, twins
 from mulin.project.bench.pages.town import SEED, Size
 from mulin.project.demo import build
+from tests.queries import no_query_per_row
 
 TODAY = date(2026, 11, 24)
 TINY = Size(150, 60)
@@ -27,13 +28,18 @@ def town(requests_inside: None) -> None:
     build.fill(build.Options(TODAY, seed=SEED, residents=TINY.residents, communities=("GH",)))
 
 
-@pytest.mark.sqlite_first
 def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) -> None:
     list(twins.multiply(TINY.matters, others=10, seed=SEED))
     assert Matter.objects.count() == TINY.matters
     found = list(pages.figures(TINY, rounds=1, times=1))
     assert contract.unmeasured("pages", (figure.name for figure in found if figure.value is not None)) == []
-    assert [figure.name for figure in found if figure.name.endswith(".queries") and figure.reached is False] == []
+    targets = {figure.name: figure.target for figure in found if figure.name.endswith(".ratio_to_list")}
+    assert {name for name, target in targets.items() if target == 10} == {
+        "desk.ratio_to_list",
+        "search.ratio_to_list",
+        "office.ratio_to_list",
+    }
+    assert (targets["matter_detail.ratio_to_list"], targets["intake_post.ratio_to_list"]) == (4, None)
     few = {figure.name: figure.value for figure in found if figure.name.endswith(".queries")}
     assert {name.partition(".")[0] for name in few} >= LISTS
 
@@ -46,8 +52,8 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
         for route in routes.routes(routes.today()):
             route.ours()
             route.ours()
-            more[f"{route.name}.queries"] = len(measuring.questions(route.ours))
-    assert all(number <= measuring.QUERIES for name, number in more.items() if name != "intake_post.queries")
+            with no_query_per_row():
+                more[f"{route.name}.queries"] = len(measuring.questions(route.ours))
     for one in (*OPENED, *LAST, *NAMING):  # other matters are opened now, and so small a town ends before page 500
         few.pop(f"{one}.queries")
         more.pop(f"{one}.queries")

@@ -11,11 +11,10 @@ from django.urls import resolve, reverse
 
 from mulin.core.gate import PASSER_BY
 from mulin.core.pages import opens
-from mulin.project.bench.pages import measuring
 from mulin.project.start import Role
-from tests.trust.walking import Page, statements
+from tests.queries import find_repeats, statements
+from tests.trust.walking import Page
 
-QUESTIONS = 12
 PASSED_BY = {"demo-step", "set-language", "set-size"}  # they make another visitor of her
 
 
@@ -25,12 +24,15 @@ def _view(path: str) -> tuple[str, bool]:
     return resolve(urlsplit(path).path).view_name, opens(path, PASSER_BY)
 
 
-def _asks(client: Client, path: str) -> int:
-    return len(measuring.questions(lambda: client.get(path).content))
+def _repeats(client: Client, path: str) -> dict[str, int]:
+    """What a second request repeats; the first also fills the caches that all pages share."""
+    with statements() as sent:
+        client.get(path)
+    return find_repeats(sent)
 
 
 def walk(role: Role, *, each: int = 1, strolls: bool = True) -> None:
-    """Every link leads to a page that opens, every form to one that lets her in, and no page asks too much.
+    """Every link leads to a page that opens, every form to one that lets her in, and no page sends a query per row.
 
     Of each view so many pages are opened. Only who strolls follows links from one public page to another.
     """
@@ -54,8 +56,8 @@ def walk(role: Role, *, each: int = 1, strolls: bool = True) -> None:
             shut.append(f"{answer.status_code} {path} on {on}")
         if answer.status_code != 200 or not answer.headers["Content-Type"].startswith("text/html"):
             continue
-        if len(questions) > QUESTIONS and (again := _asks(client, path)) > QUESTIONS:
-            costly.append(f"{again} {path}")
+        if find_repeats(questions) and (again := _repeats(client, path)):
+            costly.append(f"{path}: {again}")
         page = Page(path, {}, answer)
         queue += [(link.partition("#")[0], path) for link in page.links()]
         viewer = answer.wsgi_request.viewer

@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.models import URGENT, Ask, Assessment, Emergency, FollowUp, Helper, Pair, Visit
+from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair
 from mulin.apps.care.policies import CONFIRM, TRUST, VERB
 from mulin.apps.care.queries import near, pairs, stand_ins, week
 from mulin.core import gate
@@ -55,7 +55,6 @@ def _follow_ups(name: str, title: str | Promise, which: Q, *, urgent: bool = Fal
         whose="named",
         urgent=urgent,
         place=OF_PAIR,
-        sign=owed.Sign(FollowUp, waits, OF_PAIR),
     )
 
 
@@ -110,7 +109,6 @@ def register() -> None:
             url=_page("pair"),
             by="run__made_by",
             place=HOME,
-            sign=owed.Sign(Pair, Q(state=Pair.State.PROPOSED), HOME),
         ),
         Kind(
             "care.stand_in",
@@ -123,7 +121,6 @@ def register() -> None:
             url=_page("stand_in"),
             by="run__made_by",
             place=HOME,
-            sign=owed.Sign(Pair, Q(state=Pair.State.ACTIVE, helper__away_until__isnull=False), HOME),
         ),
         Kind(
             "care.visit",
@@ -163,7 +160,6 @@ def register() -> None:
             url=_list("confirming"),
             by="planned_by",
             place=OF_PAIR,
-            sign=owed.Sign(Visit, Q(state=Visit.State.ENDED), OF_PAIR),
         ),
         Kind(
             "care.assess",
@@ -202,7 +198,6 @@ def register() -> None:
             key="uuid",
             url=_list("asks"),
             place=HOME,
-            sign=owed.Sign(Ask, Q(answered_at=None), ""),
         ),
         Kind(
             "care.emergency",
@@ -216,6 +211,5 @@ def register() -> None:
             by="opened_by",
             covers=("care.Emergency.until",),
             place=HOME,
-            sign=owed.Sign(Emergency, Q(seen_at=None), HOME),
         ),
     )

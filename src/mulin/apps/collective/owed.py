@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Any
 
-from django.db.models import BigIntegerField, Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models import BigIntegerField, Exists, OuterRef, QuerySet, Subquery, TextField, Value
 from django.db.models.functions import Cast, Coalesce, Concat
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
@@ -21,7 +21,6 @@ from mulin.core.records.days import local_day
 from mulin.core.records.models import Money
 
 WEEK = timedelta(days=7)
-BOOKS, CONTRACTS = owed.Sign(Books, Q()), owed.Sign(Contract, Q())
 
 
 def _contracts(viewer: Viewer) -> QuerySet[Contract]:
@@ -82,7 +81,6 @@ def register() -> None:
             day="next_due",
             text="what",
             covers=("collective.Contract.next_due",),
-            sign=CONTRACTS,
         ),
         _kind(
             "ending",
@@ -91,7 +89,6 @@ def register() -> None:
             rows=lambda viewer, now: queries.ending(_contracts(viewer), local_day(now)),
             day="ends_on",
             text="what",
-            sign=CONTRACTS,
         ),
         _kind(
             "signing",
@@ -100,7 +97,6 @@ def register() -> None:
             rows=lambda viewer, _now: _contracts(viewer).filter(state="draft", in_force_on__isnull=False),
             day="starts_on",
             text="what",
-            sign=owed.Sign(Contract, Q(state="draft")),
         ),
         _kind(
             "paying",
@@ -110,7 +106,6 @@ def register() -> None:
             day="pay_on",
             text="title",
             place="books__place_path",
-            sign=owed.Sign(Payout, Q(state="decided"), "books__place_path"),
         ),
         _kind(
             "account",
@@ -121,7 +116,6 @@ def register() -> None:
             due=lambda last: last + timedelta(days=law.POSTING_DAYS),
             text="group__name",
             covers=("collective.Books.next_on",),
-            sign=BOOKS,
         ),
         _kind(
             "large",
@@ -133,7 +127,6 @@ def register() -> None:
             key="task",
             refine=_within_days,
             place="thread__place_path",
-            sign=BOOKS,
         ),
         _kind(
             "missing",
@@ -143,6 +136,5 @@ def register() -> None:
             day="since",
             due=lambda since: since + WEEK,
             text="group__name",
-            sign=owed.Sign(Asset, Q(missing_on__isnull=False)),
         ),
     )

@@ -104,7 +104,6 @@ def register() -> None:
             verb=PUBLISH,
             rows=_handed_in,
             place="place__path",
-            sign=owed.Sign(Lesson, Q(state=Lesson.State.REVIEW), ""),
         ),
         task(
             name="culture.mend",
@@ -112,7 +111,6 @@ def register() -> None:
             verb=WRITE,
             rows=_to_mend,
             place="place__path",
-            sign=owed.Sign(Lesson, Q(state=Lesson.State.DRAFT), ""),
         ),
     )
     personal_data.register(

@@ -81,6 +81,5 @@ def register() -> None:
             text="title",
             key="thread__number",
             url=lambda number: reverse("culture:keep", args=[number]),
-            sign=owed.Sign(Activity, Q(stage=Activity.Stage.DRAWN, posted_on=None)),
         ),
     )

@@ -37,13 +37,13 @@ DAY, WEEK = timedelta(days=1), timedelta(days=7)
 State, Stands = Meeting.State, Resolution.State
 
 
-def _kept(model: type[Any], *conditions: Q | Exists) -> dict[str, Any]:
-    """The rows that meet the conditions where the viewer keeps meetings, and their sign."""
+def _kept(model: type[Any], *conditions: Q | Exists) -> Callable[[Viewer, datetime], QuerySet[Any]]:
+    """The rows that meet the conditions where the viewer keeps meetings."""
 
     def rows(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
         return gate.visible(model.objects.filter(viewer.scope(KEEP), *conditions), viewer, "list")
 
-    return {"rows": rows, "sign": owed.Sign(model, Q(*conditions))}
+    return rows
 
 
 def _page(name: str) -> Callable[[str], str]:
@@ -96,7 +96,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.call",
             _("给这个会定时间地点"),
-            **_kept(Meeting, Q(state__in=[State.WANTED, State.INQUORATE])),
+            rows=_kept(Meeting, Q(state__in=[State.WANTED, State.INQUORATE])),
             day=Coalesce("starts_at", "thread__opened_at"),
             due=_in_a_week,
             url=keep,
@@ -105,7 +105,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.prepare",
             _("开会以前贴通知、发材料"),
-            **_kept(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
+            rows=_kept(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
             day="prepare_by",
             url=keep,
             covers=("meetings.Meeting.prepare_by",),
@@ -114,7 +114,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.hold",
             _("开会，记下结果；没开成的改期或取消"),
-            **_kept(Meeting, Q(state__in=[State.NOTICED, State.OPEN])),
+            rows=_kept(Meeting, Q(state__in=[State.NOTICED, State.OPEN])),
             day="starts_at",
             url=keep,
             timed=True,
@@ -124,7 +124,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.minutes",
             _("公布纪要"),
-            **_kept(Meeting, Q(state=State.HELD), ~Q(procedure="")),
+            rows=_kept(Meeting, Q(state=State.HELD), ~Q(procedure="")),
             day=minutes_by,
             url=after,
             **each,
@@ -132,7 +132,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.confirm",
             _("请到会的人在纪要上签字"),
-            **_kept(Meeting, Q(state=State.MINUTES)),
+            rows=_kept(Meeting, Q(state=State.MINUTES)),
             day="thread__changed_at",
             due=_in_a_week,
             url=after,
@@ -141,7 +141,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.opinions",
             _("答复会上提的意见"),
-            **_kept(Meeting, opinions),
+            rows=_kept(Meeting, opinions),
             day="starts_at",
             due=_in_a_week,
             url=_page("deliberation:opinions"),
@@ -150,7 +150,7 @@ def _of_meetings() -> list[Kind]:
         Kind(
             "meetings.resolve",
             _("把通过的动议立成决议"),
-            **_kept(Meeting, Q(state__in=OVER), motions),
+            rows=_kept(Meeting, Q(state__in=OVER), motions),
             day="starts_at",
             due=_in_a_week,
             url=after,
@@ -190,7 +190,7 @@ def _of_resolutions() -> list[Kind]:
         Kind(
             "resolutions.post",
             _("写明谁来办，把决议贴出来"),
-            **_kept(Resolution, Q(state=Stands.PASSED)),
+            rows=_kept(Resolution, Q(state=Stands.PASSED)),
             day="passed_at",
             due=_in_a_week,
             **each,
@@ -204,12 +204,11 @@ def _of_resolutions() -> list[Kind]:
             text="thread__title",
             key="thread__number",
             url=_page("deliberation:object"),
-            sign=owed.Sign(Resolution, Q(state=Stands.POSTED)),
         ),
         Kind(
             "resolutions.objections",
             _("答复异议"),
-            **_kept(Resolution, Q(state=Stands.POSTED), Exists(waiting)),
+            rows=_kept(Resolution, Q(state=Stands.POSTED), Exists(waiting)),
             day=ExpressionWrapper(Subquery(waiting.order_by("due_on").values("due_on")[:1]), DateField()),
             covers=("deliberation.ResolutionObjection.due_on",),
             **each,
@@ -217,7 +216,7 @@ def _of_resolutions() -> list[Kind]:
         Kind(
             "resolutions.force",
             _("公示期满，让决议生效"),
-            **_kept(Resolution, Q(state=Stands.POSTED)),
+            rows=_kept(Resolution, Q(state=Stands.POSTED)),
             day="posted_until",
             covers=("deliberation.Resolution.posted_until",),
             **each,

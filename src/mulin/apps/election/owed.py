@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -22,9 +22,8 @@ def _waiting(viewer: Viewer, now: datetime) -> QuerySet[Election]:
 
 
 def register() -> None:
-    """Name the kind. The recusal shares its sign, so it costs nothing where no election runs."""
-    running = owed.Sign(Election, Q(due_on__isnull=False), "place__path")
-    owed.recusals.append(owed.Recusal("meeting.call", recused, "election__meeting__thread__number", running))
+    """Register the task and the recusal of candidates."""
+    owed.recusals.append(owed.Recusal("meeting.call", recused, "election__meeting__thread__number"))
     owed.register(
         owed.Kind(
             name="election.next",
@@ -37,6 +36,5 @@ def register() -> None:
             url=lambda number: reverse("election:keep", args=[number]),
             covers=("election.Election.due_on",),
             place="place__path",
-            sign=running,
         )
     )

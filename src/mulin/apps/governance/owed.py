@@ -76,7 +76,6 @@ def register() -> None:
             url=lambda number: reverse("governance:demand", args=[number]),
             covers=("governance.Demand.due_on",),
             place="place__path",
-            sign=owed.Sign(Demand, Q(state=Demand.State.REACHED), "place__path"),
         )
     )
     for body, title in TITLES.items():

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from django.db.models import Q
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -26,6 +25,5 @@ def register() -> None:
             url=lambda number: reverse("mediation:case", args=[number]),
             covers=("mediation.Case.due_on",),
             place="place__path",
-            sign=owed.Sign(Case, Q(due_on__isnull=False), "place__path"),
         )
     )

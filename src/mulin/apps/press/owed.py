@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from functools import partial
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Exists, OuterRef, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -76,14 +76,12 @@ def register() -> None:
             verb=PUBLISH,
             rows=_unreviewed,
             day="unreviewed_at",
-            sign=owed.Sign(Article, Q(unreviewed_at__isnull=False)),
         ),
         draft(
             name="press.review",
             title=_("看别人写的稿子"),
             verb=PUBLISH,
             rows=_handed_in,
-            sign=owed.Sign(Article, Q(state=State.REVIEW)),
         ),
         draft(
             name="press.returned",
@@ -91,21 +89,18 @@ def register() -> None:
             verb=WRITE,
             rows=_returned,
             whose="viewer",
-            sign=owed.Sign(Article, Q(state=State.DRAFT, reviews__isnull=False)),
         ),
         draft(
             name="press.praise",
             title=_("问被表扬的人愿不愿意登"),
             verb=WRITE,
             rows=_unasked,
-            sign=owed.Sign(Article, Q(state=State.DRAFT, kind=Kind.PRAISE)),
         ),
         issue(
             name="press.proof",
             title=_("看别人改写过的版面，再出版"),
             rows=_rewritten,
             day="day",
-            sign=owed.Sign(Issue, Q(state=Issue.State.PROOF)),
         ),
         issue(
             name="press.sample",
@@ -113,7 +108,6 @@ def register() -> None:
             rows=_samples,
             day="printed_at",
             due=lambda day: day + SAMPLE,
-            sign=owed.Sign(Issue, Q(permit__kind=Permit.Kind.INTERNAL, sample_on=None)),
         ),
         owed.Kind(
             name="press.permit",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -35,6 +35,5 @@ def register() -> None:
             urgent=True,
             by="noted_by",
             place="place__path",
-            sign=owed.Sign(Report, Q(closed_at=None), ""),
         )
     )

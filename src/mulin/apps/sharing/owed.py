@@ -50,7 +50,6 @@ def register() -> None:
             day=Min("asked_at"),
             due=lambda day: day + timedelta(days=1),
             url=_page("loans", "?pile=asked"),
-            sign=owed.Sign(Loan, ASKED, "station__place_path"),
             **station,
         ),
         owed.Kind(
@@ -75,6 +74,5 @@ def register() -> None:
             key="target__uuid",
             url=_page("boxes"),
             place="target__place_path",
-            sign=owed.Sign(Box, Q(sent_at__isnull=False), "target__place_path"),
         ),
     )

@@ -37,6 +37,5 @@ def register() -> None:
             key="thread__number",
             url=lambda number: reverse("surveys:desk", args=[number]),
             covers=("surveys.Survey.closes_on",),
-            sign=owed.Sign(Survey, Q(state__in=[Survey.State.OPEN, Survey.State.CLOSED])),
         ),
     )

@@ -94,7 +94,6 @@ def register() -> None:
             key="uuid",
             url=_page("help"),
             by="arranger",
-            sign=owed.Sign(Help, Q(objected_at__isnull=False)),
         ),
         Kind(
             "hours.asked",
@@ -107,7 +106,6 @@ def register() -> None:
             key="uuid",
             url=_page("help"),
             by="arranger",
-            sign=owed.Sign(Help, Q(state=State.ASKED)),
         ),
         Kind(
             "hours.record",
@@ -121,7 +119,6 @@ def register() -> None:
             url=_page("help"),
             by="arranger",
             covers=("timebank.Help.planned_until",),
-            sign=owed.Sign(Help, Q(state__in=[State.PLANNED, State.GIVEN])),
         ),
         Kind(
             "hours.approve",
@@ -146,7 +143,6 @@ def register() -> None:
             key="uuid",
             url=_page("application"),
             by="entered_by",
-            sign=owed.Sign(Application, Q(state=Application.State.ASKED)),
         ),
         Kind(
             "hours.close",
@@ -170,7 +166,6 @@ def register() -> None:
             key="uuid",
             url=_list("clearings"),
             by="drawn_by",
-            sign=owed.Sign(Clearing, Q(agreed_at=None), ""),
         ),
         Kind(
             "hours.report",

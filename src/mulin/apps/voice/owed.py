@@ -12,7 +12,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.actions.urging import STEER
-from mulin.apps.voice.models import CallRequest, Commitment, Matter
+from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries import urging, voices
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core.gate import Viewer
@@ -24,7 +24,6 @@ from mulin.core.records.models import Entry
 OF_MATTER = "matter__place_path"
 OF_ENTRY = "thread__matter__place_path"
 RUNNING = Q(thread__matter__phase__in=[*LIVE])
-URGED, WATCHED = (owed.Sign(Entry, RUNNING & Q(verb=verb), OF_ENTRY) for verb in ("urged", "watched"))
 
 
 def _open_promises(viewer: Viewer) -> QuerySet[Commitment]:
@@ -85,7 +84,6 @@ def _urged(
         key="thread__number",
         url=lambda number: reverse(page, args=[number]),
         place=OF_ENTRY,
-        sign=(WATCHED if name == "watched" else URGED) if verb else None,
     )
 
 
@@ -115,7 +113,6 @@ def register() -> None:
             key="matter__thread__number",
             url=_matter,
             place=OF_MATTER,
-            sign=owed.Sign(Commitment, Q(wanted_on__isnull=False, delivered_at=None, dropped_at=None), OF_MATTER),
         ),
         owed.Kind(
             name="voice.judgement",
@@ -139,7 +136,6 @@ def register() -> None:
             key="pk",
             url=lambda key: reverse("voice:call_done", args=[key]),
             place=OF_MATTER,
-            sign=owed.Sign(CallRequest, Q(done_at=None), OF_MATTER),
         ),
         _urged("urged_unit", _("街道催办了，请回话"), "", _of_her_unit),
         _urged("urged", _("街道催办了，请回话"), "matter.open", _of_her_place),

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from datetime import date
 from typing import NamedTuple
 
-from django.db.models import Max, Value
+from django.db.models import Max
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant, TakenTask
 from mulin.core.gate import Viewer
-from mulin.core.records.lines import Line, cells
 from mulin.core.records.models import Entry
 from mulin.core.records.owed import Task
 
@@ -45,30 +44,32 @@ def _number(task: Task) -> str:
     return task.key.partition("/")[0]
 
 
-def _read(tasks: Sequence[Task], today: date) -> list[list[str]]:
-    """Staff, their roles, who took what, and who wrote when in the threads: each as sort, key, login and the rest."""
-    roles = RoleGrant.objects.current(today).filter(role__in=ROLES)
-    staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
-    taken = TakenTask.objects.filter(mark__in=[mark(task) for task in tasks])
-    wrote = Entry.objects.filter(thread__number__in={_number(task) for task in tasks}, actor__startswith="login:")
-    last = wrote.values("thread__number", "actor").annotate(last=Max("seq"))
-    lines = staff.values_list(Line(Value("staff"), Value(""), "uuid", "display_name")).union(
-        roles.values_list(Line(Value("role"), "role", "login__uuid", "place__path", "stands_for", "pk")),
-        taken.values_list(Line(Value("taken"), "mark", "login__uuid", Value(""))),
-        last.values_list(Line(Value("wrote"), "thread__number", "actor", "last")),
-        all=True,
-    )
-    return [cells(line, 4) for (line,) in lines]
-
-
 def _bare(ref: str) -> str:
     """A login in one spelling: references and the two databases each write a UUID differently."""
     return ref.rpartition(":")[2].replace("-", "")
 
 
-def _post(role: str, login: str, rest: str) -> _Post:
-    path, stands_for, pk = cells(rest, 3)
-    return _Post(login, path, ROLES[role].verbs, bool(stands_for), int(pk))
+def _find_takers(tasks: Sequence[Task]) -> dict[str, str]:
+    """The login that took each task, by the task's mark."""
+    rows = TakenTask.objects.filter(mark__in=[mark(task) for task in tasks])
+    return {key: login.hex for key, login in rows.values_list("mark", "login__uuid")}
+
+
+def _find_last_writers(tasks: Sequence[Task], staff: Container[str]) -> dict[str, str]:
+    """The member of staff who last wrote in each task's thread, by the thread's number."""
+    entries = Entry.objects.filter(thread__number__in={_number(task) for task in tasks}, actor__startswith="login:")
+    rows = entries.values_list("thread__number", "actor").annotate(last=Max("seq")).order_by("last")
+    return {number: _bare(actor) for number, actor, _last in rows if _bare(actor) in staff}
+
+
+def _find_posts(staff: Container[str], today: date) -> list[_Post]:
+    grants = RoleGrant.objects.current(today).filter(role__in=ROLES)
+    rows = grants.values_list("login__uuid", "place__path", "role", "stands_for", "pk")
+    return [
+        _Post(login.hex, path, ROLES[role].verbs, bool(stands_for), pk)
+        for login, path, role, stands_for, pk in rows
+        if login.hex in staff
+    ]
 
 
 def _head(task: Task, posts: Sequence[_Post], viewer: Viewer) -> str:
@@ -81,14 +82,13 @@ def _head(task: Task, posts: Sequence[_Post], viewer: Viewer) -> str:
 
 
 def of(tasks: Sequence[Task], viewer: Viewer, today: date) -> dict[str, Hand]:
-    """The hand of each task by its mark, in one query. Who no longer works here is not named; only staff read names."""
-    rows = _read(tasks, today) if tasks and viewer.grants else []
-    names = {_bare(login): name for sort, _key, login, name in rows if sort == "staff"}
-    known = [(sort, key, _bare(login), more) for sort, key, login, more in rows if _bare(login) in names]
-    took = {key: login for sort, key, login, _more in known if sort == "taken"}
-    entries = sorted((int(seq), key, login) for sort, key, login, seq in known if sort == "wrote")
-    wrote = {key: login for _seq, key, login in entries}
-    posts = [_post(role, login, rest) for sort, role, login, rest in known if sort == "role"]
+    """The hand of each task by its mark. Who no longer works here is not named; only staff read names."""
+    if not (tasks and viewer.grants):
+        mine = Hand(viewer.name, taken=True, mine=True)
+        return {mark(task): mine if task.kind.whose == "viewer" else Hand(head=True) for task in tasks}
+    staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
+    names = {login.hex: name for login, name in staff.values_list("uuid", "display_name")}
+    took, wrote, posts = _find_takers(tasks), _find_last_writers(tasks, names), _find_posts(names, today)
 
     def hand(task: Task) -> Hand:
         if task.kind.whose == "viewer":

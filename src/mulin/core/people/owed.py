@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -36,6 +36,5 @@ def register() -> None:
             by="recorded_by",
             url=lambda key: reverse("access:request", args=[UUID(key)]),
             covers=("people.DataRequest.due_on",),
-            sign=owed.Sign(DataRequest, Q(state=DataRequest.State.OPEN)),
         )
     )

@@ -1,39 +1,34 @@
 """The registry of tasks with a due date, from every app, for the staff page Today.
 
 An app registers each kind in `AppConfig.ready`. Nothing is stored here: a task is a row of the app that still waits,
-so it ends with the action that settles it. All kinds are read in one query. Building that query costs more than running
-it, and most kinds have nothing on most days, so a cheap one before it asks which kinds have a `Sign`.
+so it ends with the action that settles it. Each kind is read with one query.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import warnings
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import UTC, date, datetime, timedelta
 from functools import cache
 from typing import Any, Literal
 
-from django.db.models import Expression, F, Q, QuerySet, Value
+from django.db.models import Expression, F, QuerySet, TextField, Value
+from django.db.models.functions import Cast
 from django.db.models.query import EmptyQuerySet
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
 from mulin.core.records.days import local_day
-from mulin.core.records.lines import SIGN, Line, cells, day_of, moment_of
 
 Column = str | Expression
 
 
-@dataclass(frozen=True, eq=False)
 class Sign:
-    """Rows without which a kind has no task, whoever looks and whenever.
+    """Deprecated and without effect; apps written for 0.2.0 still pass it to `Kind` and `Recusal`."""
 
-    With `place`, the column of a place path, only rows where the viewer holds the kind's verb count.
-    """
-
-    model: type[Any]
-    where: Q
-    place: str = "place_path"
+    def __init__(self, *_args: object, **_kwargs: object) -> None:
+        warnings.warn("owed.Sign has no effect any more; leave it out", DeprecationWarning, stacklevel=2)
 
 
 @dataclass(frozen=True)
@@ -68,7 +63,7 @@ class Kind:
     place
         The column with the path of its place, whose head answers for it. If not given, the row's `place_path`.
     sign
-        Where it is missing, `rows` is not even built.
+        Deprecated and ignored.
     """
 
     name: str
@@ -110,15 +105,12 @@ class Task:
 
 @dataclass(frozen=True)
 class Recusal:
-    """Tasks that a viewer must leave to her colleagues: those of that `verb` whose key is in column `key` of `rows`.
-
-    It is read in the same query as the tasks, and only where its `sign` stands.
-    """
+    """Tasks that a viewer must leave to her colleagues: those of that `verb` whose key is in column `key` of `rows`."""
 
     verb: str
     rows: Callable[[Viewer], QuerySet[Any]]
     key: str
-    sign: Sign
+    sign: Sign | None = None  # deprecated and ignored
 
 
 _KINDS: dict[str, Kind] = {}
@@ -144,25 +136,14 @@ def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     """All that waits for the viewer, or `only` one kind: urgent tasks, today's appointments, then by the last day."""
     verbs = {"", *(grant.verb for grant in viewer.grants)}
     asked = [kind for kind in _KINDS.values() if only in {"", kind.name} and kind.verb in verbs]
-    wanted: list[Kind | Recusal] = [*asked, *(one for one in recusals if any(kind.verb == one.verb for kind in asked))]
-    signed = wanted if only else _signed(wanted, viewer)
-    found = ((kind, kind.rows(viewer, now)) for kind in signed if isinstance(kind, Kind))
-    parts = [_part(kind, rows) for kind, rows in found if not isinstance(rows, EmptyQuerySet)]
-    if not parts:
-        return []
-    parts += [_recused(one, viewer) for one in signed if isinstance(one, Recusal)]
-    lines = [line for (line,) in parts[0].union(*parts[1:], all=True)]
-    recused = {tuple(cells(line, 3)[1:]) for line in lines if line.startswith(SIGN)}
-    tasks, today = [], local_day(now)
-    last_day = cache(lambda due, day: due(day) if due else day)  # counting working days is dear, and days repeat
-    for name, key, written, by, place, text in (cells(line, 6) for line in lines if not line.startswith(SIGN)):
-        kind, day = _KINDS[name], day_of(written) if written else today
-        if (kind.verb, key) in recused:
-            continue
-        at = moment_of(written) if kind.timed else None
-        task = Task(kind, text, key, last_day(kind.due, day), at, by, place)
-        if shown := kind.refine(task, today) if kind.refine else task:
-            tasks.append(shown)
+    today = local_day(now)
+    recused = _find_recused_keys(viewer, {kind.verb for kind in asked})
+    tasks = [
+        shown
+        for kind in asked
+        for task in _read_tasks(kind, viewer, now)
+        if (kind.verb, task.key) not in recused and (shown := kind.refine(task, today) if kind.refine else task)
+    ]
 
     def turn(task: Task) -> tuple[object, ...]:
         later = task.at is None or task.due != today
@@ -171,38 +152,36 @@ def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     return sorted(tasks, key=turn)
 
 
-def _part(kind: Kind, rows: QuerySet[Any]) -> QuerySet[Any, tuple[str]]:
+def _read_tasks(kind: Kind, viewer: Viewer, now: datetime) -> Iterator[Task]:
+    rows = kind.rows(viewer, now)
+    if isinstance(rows, EmptyQuerySet):  # `none()` lacks the aliases that the kind's columns name
+        return
     own = any(field.name == "place_path" for field in rows.model._meta.fields)  # noqa: SLF001 - Django's documented options
-    place = kind.place or ("place_path" if own else Value(""))
-    return rows.order_by().values_list(
-        Line(Value(kind.name), kind.key, kind.day, kind.by or Value(""), place, kind.text)
-    )
+    place = kind.place or ("place_path" if own else "")
+    # The database writes the key as text, because who took a task is stored under the hash of that spelling.
+    texts = [Cast(column or Value(""), TextField()) for column in (kind.text, kind.key, kind.by, place)]
+    last_day = cache(kind.due or (lambda day: day))  # counting working days is slow, and days repeat
+    day_column = F(kind.day) if isinstance(kind.day, str) else kind.day  # an alias cannot be selected by its name
+    for stored, *written in rows.order_by().values_list(day_column, *texts):
+        text, key, by, path = (one or "" for one in written)
+        when = _parse_time(stored) if isinstance(stored, str) else stored or now
+        day = local_day(when) if isinstance(when, datetime) else when
+        at = when if kind.timed and stored and isinstance(when, datetime) else None
+        yield Task(kind, text, key, last_day(day), at, by, path)
 
 
-def _recused(one: Recusal, viewer: Viewer) -> QuerySet[Any, tuple[str]]:
-    """Lines without the name of a kind."""
-    return one.rows(viewer).order_by().values_list(Line(Value(""), Value(one.verb), one.key))
+def _parse_time(text: str) -> date | datetime:
+    """A day or a moment in UTC that arrives as text, as an entry's facts and untyped SQL give it."""
+    if len(text) == len("2026-01-01"):
+        return date.fromisoformat(text)
+    return datetime.fromisoformat(text).replace(tzinfo=UTC)
 
 
-def _signed(asked: list[Kind | Recusal], viewer: Viewer) -> list[Kind | Recusal]:
-    """The kinds that may have a task for the viewer, and the recusals that may concern her."""
-    signs = tuple(dict.fromkeys(kind.sign for kind in asked if kind.sign))
-    places: dict[Sign, list[str]] = {sign: [] for sign in signs}
-    for turn, path in _places_of(signs).all() if signs else ():
-        places[signs[turn]].append(path)
-
-    def signed(sign: Sign, verb: str) -> bool:
-        hers = tuple(grant.path for grant in viewer.grants if grant.verb == verb) if sign.place else ""
-        return any(path.startswith(hers) for path in places[sign])
-
-    return [kind for kind in asked if not kind.sign or signed(kind.sign, kind.verb)]
-
-
-@cache
-def _places_of(signs: tuple[Sign, ...]) -> QuerySet[Any, tuple[int, str]]:
-    """Where each sign stands. The queryset is the same for all of one role; only its copies are ever run."""
-    parts: list[QuerySet[Any, tuple[int, str]]] = [
-        sign.model.objects.filter(sign.where).order_by().values_list(Value(turn), sign.place or Value(""))
-        for turn, sign in enumerate(signs)
-    ]
-    return parts[0].union(*parts[1:])
+def _find_recused_keys(viewer: Viewer, verbs: set[str]) -> set[tuple[str, str]]:
+    """The verb and key of each task that the viewer must leave to her colleagues."""
+    return {
+        (recusal.verb, key)
+        for recusal in recusals
+        if recusal.verb in verbs
+        for key in recusal.rows(viewer).values_list(Cast(recusal.key, TextField()), flat=True)
+    }

@@ -9,7 +9,6 @@ from collections.abc import Callable
 from functools import reduce
 from operator import or_
 from typing import Any
-from uuid import UUID
 
 from django.db.models import Q, QuerySet
 from django.urls import reverse
@@ -116,12 +115,8 @@ def _other_threads() -> QuerySet[Thread]:
     return Thread.objects.filter(pk__in=Thread.objects.filter(kind__in=PAGES.keys() - ELSEWHERE), public=True)
 
 
-def _numbered(name: str) -> Callable[[Cells], str]:
+def _link_by_key(name: str) -> Callable[[Cells], str]:
     return lambda row: reverse(name, args=[row["key"]])
-
-
-def _keyed(name: str) -> Callable[[Cells], str]:
-    return lambda row: reverse(name, args=[UUID(row["key"])])
 
 
 def _community(row: Cells) -> str:
@@ -144,24 +139,23 @@ MATTERS = Source(
     "matters",
     _("大家的事"),
     _matters,
-    _numbered("voice:thread"),
+    _link_by_key("voice:thread"),
     {**_TITLED, "text": "description", "day": "opened_at", "label": "holder__name", "label_en": "holder__name_en"},
 )
 SURVEYS = Source(
     "surveys",
     _("问卷"),
     _plain(Survey.objects.all, "title", "purpose", NUMBER),
-    _numbered("surveys:survey"),
+    _link_by_key("surveys:survey"),
     _SURVEY,
     dict(Survey.State.choices),
-    short=True,
 )
 FOR_ALL = (
     Source(
         "errands",
         _("办事要带什么"),
         _errands,
-        _keyed("nearby:facility"),
+        _link_by_key("nearby:facility"),
         {
             **_NAMED,
             "key": "facility__uuid",
@@ -175,17 +169,15 @@ FOR_ALL = (
         order=("name", "pk"),
         near=True,
         read=lambda papers: gettext("、").join(line for line in papers.splitlines() if line.strip()),
-        short=True,
     ),
     Source(
         "places",
         _("去哪里办"),
         _facilities,
-        _keyed("nearby:facility"),
+        _link_by_key("nearby:facility"),
         {**_NAMED, "key": "uuid"},
         order=("name", "pk"),
         near=True,
-        short=True,
     ),
     Source(
         "coming",
@@ -194,7 +186,6 @@ FOR_ALL = (
         lambda _row: reverse("nearby:where"),
         {**_NAMED, "text": "does", "text_en": "does_en", "label": "fee"},
         near=True,
-        short=True,
     ),
     Source(
         "staff",
@@ -204,7 +195,6 @@ FOR_ALL = (
         {"head": "name", "path": "place_path", "phone": "phone", "label": "role"},
         dict(Contact.Role.choices),
         near=True,
-        short=True,
     ),
     Source(
         "staff",
@@ -220,13 +210,12 @@ FOR_ALL = (
             "label_en": "group__name_en",
         },
         near=True,
-        short=True,
     ),
     Source(
         "articles",
         _("公告和文章"),
         lambda _viewer, words: index.matching(published("", timezone.now()), ARTICLE, words),
-        _numbered("press:article"),
+        _link_by_key("press:article"),
         {**_ARTICLE, "day": "publish_at", "label": "kind"},
         dict(ArticleKind.choices),
         read=_said,
@@ -235,7 +224,7 @@ FOR_ALL = (
         "activities",
         _("活动和课程"),
         _plain(Activity.objects.all, "title", "text", NUMBER),
-        _numbered("culture:activity"),
+        _link_by_key("culture:activity"),
         {**_TITLED, "text": "text", "label": "kind"},
         {code: kind.title for code, kind in KINDS.items()},
     ),
@@ -243,7 +232,7 @@ FOR_ALL = (
         "meetings",
         pgettext_lazy("tab", "会议"),
         _plain(Meeting.objects.all, "title", "notice", NUMBER),
-        _numbered("deliberation:meeting"),
+        _link_by_key("deliberation:meeting"),
         {**_TITLED, "text": "notice", "day": "starts_at", "label": "state"},
         dict(Meeting.State.choices),
         order=("-starts_at", "-pk"),
@@ -253,10 +242,9 @@ FOR_ALL = (
         "contracts",
         _("集体资产"),
         _plain(lambda: Contract.objects.exclude(state=Contract.State.DROPPED), "what", "tenant", NUMBER),
-        _numbered("collective:contract"),
+        _link_by_key("collective:contract"),
         {**_TITLED, "head": "what", "text": "tenant", "label": NUMBER},
         order=("-ends_on", "-pk"),
-        short=True,
     ),
     MATTERS,
     Source(
@@ -271,7 +259,7 @@ FOR_ALL = (
         "clubs",
         _("社团"),
         lambda viewer, words: associations.listed(viewer, "search", words=words),
-        _numbered("culture:association"),
+        _link_by_key("culture:association"),
         {"key": NUMBER, "head": "group__name", "head_en": "group__name_en", "text": "purpose"}
         | {"path": "group__place_path"},
         order=("group__place_path", "kind", "pk"),
@@ -280,16 +268,15 @@ FOR_ALL = (
         "lessons",
         _("空中课堂"),
         _plain(Lesson.objects.all, "title", "text", NUMBER),
-        _numbered("culture:lesson"),
+        _link_by_key("culture:lesson"),
         {"key": NUMBER, "head": "title", "text": "text"},
         read=lambda text: "\n".join(line for _heading, line in Lesson(text=text).parts),
-        short=True,
     ),
     Source(
         "items",
         _("能借的书和东西"),
         lambda viewer, words: gate.visible(catalogue.found(words), viewer, "search"),
-        _keyed("sharing:item"),
+        _link_by_key("sharing:item"),
         {"key": "uuid", "head": "title", "text": "about", "label": "author"},
     ),
     Source(
@@ -304,7 +291,6 @@ FOR_ALL = (
         {**_NAMED, "text": "hours"},
         order=("place_path", "pk"),
         near=True,
-        short=True,
     ),
 )
 FOR_STAFF = (
@@ -315,16 +301,14 @@ FOR_STAFF = (
         _plain(Login.objects.all, "display_name", purpose="name"),
         _community,
         {"head": "display_name", "path": "place__path"},
-        short=True,
     ),
     Source(
         "surveys",
         SURVEYS.title,
         _plain(lambda: Survey.objects.filter(thread__public=False), "title", "purpose", NUMBER, purpose="desk"),
-        _numbered("surveys:desk"),
+        _link_by_key("surveys:desk"),
         _SURVEY,
         SURVEYS.labels,
-        short=True,
     ),
     Source(
         "drafts",
@@ -334,27 +318,25 @@ FOR_STAFF = (
             *("title", "blocks", NUMBER),
             purpose="desk",
         ),
-        _numbered("press:write"),
+        _link_by_key("press:write"),
         {**_ARTICLE, "day": "made_at", "label": "state"},
         dict(State.choices),
         read=_said,
         verb="press.write",
-        short=True,
     ),
     Source(
         "mediations",
         _("调解"),
         _plain(Case.objects.all, NUMBER, purpose="work"),
-        _numbered("mediation:case"),
+        _link_by_key("mediation:case"),
         {"key": NUMBER, "head": NUMBER},
         verb="matter.open",
-        short=True,
     ),
     Source(
         "diary",
         _("民情日记"),
         _diary,
-        _keyed("diary:entry"),
+        _link_by_key("diary:entry"),
         {"key": "uuid", "head": "door", "text": "text", "day": "heard_at"},
     ),
 )

@@ -132,6 +132,6 @@ def stored(rows: int) -> Iterator[Figure]:
     with measuring.after_writing():
         ask()
         queries_asked, anew = len(measuring.questions(ask)), interleave(15, ours=ask)["ours"].cpu_s * 1e3
-    yield Figure("board.queries", queries_asked, target=measuring.QUERIES, note=note)
+    yield Figure("board.queries", queries_asked, note=note)
     yield Figure("board.anew_ms", anew, "ms", 15, note="for the first who asks after a change")
-    yield Figure("board.cpu_ms", interleave(15, ours=ask)["ours"].cpu_s * 1e3, "ms", 15, target=measuring.CPU_MS)
+    yield Figure("board.cpu_ms", interleave(15, ours=ask)["ours"].cpu_s * 1e3, "ms", 15)

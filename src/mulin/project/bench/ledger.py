@@ -87,11 +87,10 @@ def _rates(server: Server, rounds: int, seconds: float) -> Iterator[Figure]:
             work[name].append(told.cpu_us)
         rates["pgbench"].append(server.pgbench(PGBENCH, seconds))
     per, orm = {name: statistics.median(values) for name, values in rates.items()}, "Django ORM, 4 processes"
-    compared = (("post", "orm", 15), ("function", "orm", None), ("batch", "orm", 50), ("hot", "hot_orm", 100))
-    for name, peer, target in compared:
-        note = "" if target else "one bare function through Django, no chain, no rules: what a single post could reach"
+    notes = {"function": "one bare function through Django, no chain, no rules: what a single post could reach"}
+    for name, peer in (("post", "orm"), ("function", "orm"), ("batch", "orm"), ("hot", "hot_orm")):
         yield Figure(f"{name}.per_s", per[name], "1/s", rounds, orm, per[peer])
-        yield Figure(f"{name}.ratio_orm", per[name] / per[peer], "x", rounds, target=target, at_most=False, note=note)
+        yield Figure(f"{name}.ratio_orm", per[name] / per[peer], "x", rounds, note=notes.get(name, ""))
         mine, theirs = statistics.median(work[name]), statistics.median(work[peer])
         yield Figure(f"{name}.cpu_us", mine, "us", rounds, orm, theirs, note="a transfer, writer and server together")
     yield Figure("pgbench.per_s", per["pgbench"], "1/s", rounds, note="8 clients, one function, no chain, no rules")

@@ -32,8 +32,9 @@ def public_page(options: Options) -> Iterator[Figure]:
     with _standing(QUICK, options):
         from mulin.project.bench.pages import measuring, routes  # noqa: PLC0415
 
-        (route,) = (one for one in routes.routes(routes.today()) if one.name == "community")
-        found = {figure.name: figure for figure in measuring.page(route, rounds=5, times=10)}
+        named = {route.name: route for route in routes.routes(routes.today())}
+        measured = measuring.page(named["community"], yardstick=named["matter_list"], rounds=5, times=10)
+        found = {figure.name: figure for figure in measured}
         yield replace(found["community.cpu_ms"], name="public_page.cpu_ms", target=15)
         yield replace(found["community.anew_ms"], name="public_page.anew_ms")
 
@@ -59,8 +60,9 @@ def figures(size: Size, *, rounds: int, times: int) -> Iterator[Figure]:
 
     yield Figure("town.residents", Person.objects.count(), note="" if size == FULL else "a small town, for a look")
     yield Figure("town.matters", Matter.objects.count())
-    for route in routes.routes(routes.today()):
-        yield from measuring.page(route, rounds=rounds, times=times)
+    named = {route.name: route for route in routes.routes(routes.today())}
+    for route in named.values():
+        yield from measuring.page(route, yardstick=named["matter_list"], rounds=rounds, times=times)
     yield from elections.saving()
     yield _month()
     bare.clear()

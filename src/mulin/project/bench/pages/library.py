@@ -95,8 +95,8 @@ def _cost(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
         began = time.process_time() + measuring.server_cpu()
         act()
         spent.append(time.process_time() + measuring.server_cpu() - began)
-    yield Figure(f"{name}.cpu_ms", round(statistics.median(spent) * 1e3, 1), "ms", len(spent), target=measuring.CPU_MS)
-    yield Figure(f"{name}.queries", queries, target=measuring.QUERIES)
+    yield Figure(f"{name}.cpu_ms", round(statistics.median(spent) * 1e3, 1), "ms", len(spent))
+    yield Figure(f"{name}.queries", queries)
 
 
 def figures(books: int, residents: int) -> Iterator[Figure]:

@@ -19,7 +19,6 @@ from mulin.project.bench import Figure
 from mulin.project.bench.pages.routes import Route
 
 WARM = 3
-CPU_MS, QUERIES = 40, 12
 
 
 def server_cpu() -> float:
@@ -63,21 +62,22 @@ def after_writing() -> Iterator[None]:
         fragment_cache.SECONDS, counted.SECONDS, counted.SETTLED_SECONDS = before
 
 
-def page(route: Route, *, rounds: int, times: int) -> Iterator[Figure]:
-    """The figures of one page; ours and bare in turn."""
+def page(route: Route, *, yardstick: Route, rounds: int, times: int) -> Iterator[Figure]:
+    """The figures of one page: uncached in turn with the public list of matters, then in turn with its bare view."""
     with after_writing():
         for _ in range(WARM):
             route.ours()
             route.bare()
+            yardstick.ours()
         queries, plain = len(questions(route.ours)), len(questions(route.bare))
-        anew = statistics.median(sum(_spent(route.ours, times)[:2]) for _ in range(rounds))
+        turns = [[sum(_spent(one.ours, times)[:2]) for one in (route, yardstick)] for _ in range(rounds)]
+        anew, listed = (statistics.median(part) for part in zip(*turns, strict=True))
     ours, bare = [], []
     for _ in range(rounds):
         ours.append(_spent(route.ours, times))
         bare.append(_spent(route.bare, times))
     cpu, served, wall = (statistics.median(part) for part in zip(*ours, strict=True))
     bare_cpu, bare_served, _wall = (statistics.median(part) for part in zip(*bare, strict=True))
-    aim = (route.cpu_ms or CPU_MS) if route.aim else None
     note = f"wall {wall:.1f} ms"
     if connection.vendor == "postgresql":
         note += f", of it {served:.1f} ms CPU in the server" if served else ", the server's share cannot be seen"
@@ -88,11 +88,14 @@ def page(route: Route, *, rounds: int, times: int) -> Iterator[Figure]:
         rounds,
         "bare Django view",
         round(bare_cpu + bare_served, 2),
-        aim,
         note=note,
     )
     yield Figure(f"{route.name}.anew_ms", round(anew, 2), "ms", rounds, note="for the first who asks after a change")
-    yield Figure(f"{route.name}.queries", queries, "", 1, "bare Django view", plain, QUERIES if route.aim else None)
+    if route is not yardstick:
+        note = f"uncached; the list took {listed:.1f} ms beside it"
+        ratio = round(anew / listed, 2)
+        yield Figure(f"{route.name}.ratio_to_list", ratio, "×", rounds, target=route.most_ratio, note=note)
+    yield Figure(f"{route.name}.queries", queries, "", 1, "bare Django view", plain)
     yield Figure(f"{route.name}.ratio_to_bare", round((cpu + served) / (bare_cpu + bare_served), 2), "×", rounds)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from itertools import cycle
 from urllib.parse import quote
@@ -23,18 +23,18 @@ from mulin.project.bench.pages import activities, bare, elections
 from mulin.project.bench.pages.visits import Browser, signed_in, with_slip
 
 WORKER, UNIT, OFFICE = "gh-worker", "gh-property", "office-1"
+ORDINARY, COMBINED = 4, 10  # Today, search and the overview combine what many apps hold
 MANY = 12  # different matters that are opened in turn
 
 
 @dataclass(frozen=True)
 class Route:
-    """A page: asking for it once, ours and bare. `aim` says whether the targets hold for it."""
+    """A page: asking for it once, ours and bare. Uncached it may cost `most_ratio` times the public list of matters."""
 
     name: str
     ours: Callable[[], bytes]
     bare: Callable[[], bytes]
-    aim: bool = True
-    cpu_ms: int | None = None  # where it has a target of its own
+    most_ratio: int | None = ORDINARY
 
 
 def _resident() -> Browser:
@@ -73,11 +73,11 @@ def routes(now_day: str) -> list[Route]:
         _page("matter_list", resident, reverse("voice:matters"), bare.matters),
         _each("matter_detail", worker, "voice:matter_desk", numbers),
         _each("thread_public", resident, "voice:thread", numbers),
-        _page("desk", worker, reverse("desk"), bare.waiting(gh.path)),
+        _page("desk", worker, reverse("desk"), bare.waiting(gh.path), COMBINED),
         _intake(worker, gh, now_day),
         _page("register", resident, reverse("register"), bare.register),
-        _page("office", office, reverse("reports:office"), bare.returned),
-        _page("search", worker, f"{reverse('search')}?q={quote('楼道')}", bare.search(gh.path, "楼道")),
+        _page("office", office, reverse("reports:office"), bare.returned, COMBINED),
+        _page("search", worker, f"{reverse('search')}?q={quote('楼道')}", bare.search(gh.path, "楼道"), COMBINED),
         _page("unit", unit, reverse("voice:unit"), bare.held(holder)),
         _page("slip", with_slip(slip), reverse("voice:slip", args=[slip]), bare.matter(_matter_of(slip))),
         _page("matter_list_deep", resident, f"{reverse('voice:matters')}?page={last}", bare.matters),
@@ -106,7 +106,7 @@ def _activities(resident: Browser) -> list[Route]:
         ("activity", resident, reverse("culture:activity", args=[row.number]), partial(activities.bare_activity, row)),
         ("calendar_3000", resident, f"{reverse('calendar')}?month={activities.next_month()}", activities.bare_month),
     )
-    return [replace(_page(*one), cpu_ms=40) for one in pages]
+    return [_page(*one) for one in pages]
 
 
 def _election(office: Browser, resident: Browser) -> list[Route]:
@@ -127,7 +127,7 @@ def _election(office: Browser, resident: Browser) -> list[Route]:
         ),
         ("election_table", typist, reverse("election:seat", args=[seat.uuid]), table),
     )
-    return [replace(_page(*one), cpu_ms=40) for one in pages]
+    return [_page(*one) for one in pages]
 
 
 def _matter_of(voice: str) -> str:
@@ -135,8 +135,8 @@ def _matter_of(voice: str) -> str:
     return rows.values_list("thread__number", flat=True)[0]
 
 
-def _page(name: str, browser: Browser, path: str, view: bare.View) -> Route:
-    return Route(name, lambda: browser.ask(path), lambda: bare.ask(view, path))
+def _page(name: str, browser: Browser, path: str, view: bare.View, most_ratio: int = ORDINARY) -> Route:
+    return Route(name, lambda: browser.ask(path), lambda: bare.ask(view, path), most_ratio)
 
 
 def _each(name: str, browser: Browser, url: str, numbers: list[str]) -> Route:
@@ -163,7 +163,7 @@ def _intake(browser: Browser, gh: Place, day: str) -> Route:
 
     path = reverse("voice:intake")
     return Route(
-        "intake_post", lambda: browser.ask(path, line()), lambda: bare.ask(bare.save(gh), path, line()), aim=False
+        "intake_post", lambda: browser.ask(path, line()), lambda: bare.ask(bare.save(gh), path, line()), most_ratio=None
     )
 
 

@@ -1,0 +1,40 @@
+"""Checks for the page budget: the number of queries does not grow with the rows shown."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+
+from django.db import connection
+
+MOST_REPEATS = 3  # a page may ask the same of a few things, such as this month, last month and last year
+VALUE_LIST = re.compile(r"\((%s, )*%s\)")
+
+
+@contextmanager
+def statements() -> Iterator[list[str]]:
+    """The SQL that is sent in here, without its values: Django's own record of it costs a second query for each."""
+    sent: list[str] = []
+
+    def note(execute: Callable[..., object], sql: str, *more: object) -> object:
+        sent.append(sql)
+        return execute(sql, *more)
+
+    with connection.execute_wrapper(note):
+        yield sent
+
+
+def find_repeats(sent: Sequence[str]) -> dict[str, int]:
+    """The statements that were sent more than a few times, as a loop over rows sends them."""
+    shapes = Counter(VALUE_LIST.sub("(%s)", sql) for sql in sent)
+    return {sql: times for sql, times in shapes.items() if times > MOST_REPEATS}
+
+
+@contextmanager
+def no_query_per_row() -> Iterator[list[str]]:
+    """Fail if the block repeats a statement. Gives the statements, so that a test can compare two sizes too."""
+    with statements() as sent:
+        yield sent
+    assert find_repeats(sent) == {}
