@@ -9,12 +9,13 @@ OURS    := --disable-pip-version-check --quiet --no-index --no-deps --no-build-i
 LOCKED  := -r requirements/run.lock -r requirements/build.lock
 BOTH    := --numprocesses 2  # both cores; tests/shares.py says which tests stay together
 DATA    := tests/core tests/apps tests/laws tests/project tests/promises tests/trust
+APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/project)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
-.PHONY: help demo install wheels test postgres check soak chrome69 bench coverage mutation lock messages clean
+.PHONY: help demo install wheels test test-full postgres check soak chrome69 bench coverage mutation lock messages clean
 
 help:  ## Show these lines
-	@awk -F ':.*## ' '/^[a-z0-9]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
 demo: $(VENV)/run  ## Run Mulin with a made-up sub-district, http://127.0.0.1:8000
 	$(BIN)/mulin demo
 install: | $(VENV)/bin/python  ## Install the package for `mulin serve`; without a network: make install WHEELS=folder
@@ -27,11 +28,13 @@ wheels: | $(VENV)/bin/python  ## Put Mulin and all it needs into wheels/, for a 
 	rm -f wheels/*.whl
 	$(BIN)/python -m pip download --disable-pip-version-check --quiet --require-hashes --dest wheels $(LOCKED)
 	$(BIN)/python -m pip wheel $(OURS) --wheel-dir wheels .
-test: $(VENV)/dev  ## Run every test (page tests want chromium, data tests PostgreSQL too)
-	$(BIN)/python -m pytest $(BOTH)
-	$(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest $(DATA) -m "not browser and not once and not sqlite_first" $(BOTH)
-postgres: $(VENV)/dev  ## The data tests that `make test` runs on SQLite only
-	$(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest $(DATA) -m "sqlite_first and not browser and not once" $(BOTH)
+test: $(VENV)/dev  ## The quick tests, on SQLite with nothing but Python; one app: make test APP=sharing
+	$(BIN)/python -m pytest $(if $(APP),$(APP_TESTS)) -m "not full" $(BOTH)
+test-full: $(VENV)/dev  ## All the other tests: browser, installations, packages, then PostgreSQL
+	$(BIN)/python -m pytest -m full $(BOTH)
+	@$(MAKE) --no-print-directory postgres
+postgres: $(VENV)/dev  ## The data tests on PostgreSQL: the last part of `make test-full`
+	$(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest $(DATA) -m "not browser and not once" $(BOTH)
 check: $(VENV)/dev  ## Format, lint, layers, types
 	$(BIN)/ruff format --check . && $(BIN)/ruff check . && $(BIN)/lint-imports && $(BIN)/mypy src
 soak: $(VENV)/dev  ## Long random runs and hundreds of kills

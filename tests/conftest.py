@@ -19,27 +19,6 @@ if TYPE_CHECKING:
     from tests.snapshot import Snapshot
 
 collect_ignore = ["children"]  # looking there for doctests would set the clock a second time
-RULES = (
-    "tests/apps/",
-    "tests/laws/",
-    "tests/core/meetings/",
-    "tests/core/notifications/test_gateways",
-    "tests/core/notifications/test_ports_at_night",
-    "tests/core/records/test_attachments",
-    "tests/project/demo/test_people",
-    "tests/project/imports/test_blank_lists",
-    "tests/project/imports/test_heard_before",
-    "tests/project/imports/test_hotline_exports",
-    "tests/project/imports/test_import_pages",
-    "tests/project/imports/test_list",
-    "tests/project/imports/test_long",
-    "tests/project/imports/test_thousands",
-    "tests/project/imports/test_who_is_meant",
-    "tests/project/test_import_messages",
-    "tests/project/test_operator_guide",
-    "tests/project/upkeep/test_upkeep_page",
-)
-PAGES = ("_pages.py", "_desk.py")  # on PostgreSQL the walks of tests/trust open these pages and send their forms
 
 
 @pytest.fixture(scope="session")
@@ -54,8 +33,6 @@ def postgres_url() -> Iterator[str]:
         with cluster() as url:
             yield url
     except NoPostgres as reason:
-        if os.environ.get("CI"):
-            raise
         pytest.skip(str(reason))
 
 
@@ -151,30 +128,3 @@ def pytest_collection_finish() -> None:
     gc.collect()
     gc.freeze()
     gc.set_threshold(100_000, 20, 100)
-
-
-def _only_rules(item: pytest.Item, safeguards: str) -> bool:
-    """Whether it tests rules, a parser or core's pages, and no lock, random life or safeguard."""
-    name, database = item.nodeid.partition("[")[0], item.get_closest_marker("django_db")
-    locks = (database and database.kwargs.get("transaction")) or "transactional_db" in getattr(item, "fixturenames", ())
-    both = locks or item.get_closest_marker("postgresql") or "random_life" in name or f"`{name}`" in safeguards
-    pages = name.startswith("tests/core/") and item.path.name.endswith(PAGES)
-    return (name.startswith(RULES) or pages) and not both
-
-
-@pytest.hookimpl(tryfirst=True)  # before -m looks at the marks
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Soak and Chrome 69 run only on request, some tests only where PostgreSQL is; they are left out, not skipped."""
-    safeguards = (config.rootpath / "docs/safeguards.md").read_text(encoding="utf-8")
-    for item in items:
-        if _only_rules(item, safeguards):
-            item.add_marker(pytest.mark.sqlite_first)
-    away = set() if os.environ.get("MULIN_SOAK") else {"soak"}
-    if not os.environ.get("DATABASE_URL"):
-        away.add("postgresql")
-    if not os.environ.get("CHROME69"):
-        away.add("chrome69")
-    left = [item for item in items if away & {mark.name for mark in item.iter_markers()}]
-    if left:
-        items[:] = [item for item in items if item not in left]
-        config.hook.pytest_deselected(items=left)

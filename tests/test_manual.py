@@ -27,8 +27,12 @@ def test_the_guides_name_every_menu_entry() -> None:
 
 def test_every_make_target_in_the_manual_exists() -> None:
     text = "".join(page.read_text(encoding="utf-8") for page in prose())
-    named = set(re.findall(r"(?m)(?:^|`)make (\w+)(?=`| +#|$)", text))
-    assert {"demo", "test"} <= named <= set(re.findall(r"(?m)^(\w+):", (ROOT / "Makefile").read_text(encoding="utf-8")))
+    named = set(re.findall(r"(?m)(?:^|`)make ([\w-]+)(?=`| +#|$)", text))
+    assert (
+        {"demo", "test", "test-full"}
+        <= named
+        <= set(re.findall(r"(?m)^([\w-]+):", (ROOT / "Makefile").read_text(encoding="utf-8")))
+    )
 
 
 def test_unreleased_changes_have_a_version_of_their_own() -> None:

@@ -26,7 +26,6 @@ from mulin.project.backup.refusals import Unusable
 from mulin.project.backup.restoring import Restored
 from tests.project.homes import settle
 
-pytestmark = pytest.mark.sqlite_first  # files only
 MADE = list[making.Made]()
 IDENTITY = pyrage.x25519.Identity.generate()
 

@@ -18,7 +18,6 @@ from mulin.project.backup.refusals import Unusable
 from mulin.project.cli import main
 from tests.project.homes import Town, new_home, settle
 
-pytestmark = pytest.mark.sqlite_first  # folders and files; test_backup_sets.py makes sets on both databases
 DAY = timedelta(days=1)
 
 

@@ -86,7 +86,6 @@ def test_manifest_counts_what_was_there(town: Town, shelf: Shelf) -> None:
     assert last.keys_at is not None
 
 
-@pytest.mark.sqlite_first
 def test_files_that_are_there_already_are_linked(town: Town, shelf: Shelf) -> None:
     now = timezone.now()
     first = making.make(shelf, RULE, now=now)
@@ -129,7 +128,6 @@ def test_a_set_is_whole_while_others_write(town: Town, shelf: Shelf) -> None:
     assert (closed.counts["records_entry"] - before) % 3 == 0, "half a transaction was seen"
 
 
-@pytest.mark.sqlite_first
 def test_what_a_killed_backup_left_goes_and_is_never_taken_for_a_set(town: Town, shelf: Shelf) -> None:
     half = shelf.sets / ".making-20260101T000000Z"
     half.mkdir(parents=True)
@@ -223,7 +221,6 @@ def test_a_rule_nobody_can_read_is_refused(text: str) -> None:
         Rule.read(text)
 
 
-@pytest.mark.sqlite_first
 def test_only_the_owner_reads_sets_and_keys(town: Town, shelf: Shelf) -> None:
     made = making.make(shelf, RULE, now=timezone.now())
     for path in [made.keys, *made.folder.rglob("*"), *shelf.root.iterdir()]:

@@ -130,7 +130,6 @@ def without_room(here: Home, *words: str) -> None:
     assert "Traceback" not in done.stderr
 
 
-@pytest.mark.sqlite_first
 @pytest.mark.django_db(transaction=True)
 def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> None:
     settle()

@@ -67,7 +67,6 @@ def bring(home: Home, *words: str) -> subprocess.CompletedProcess[str]:
     return home.run("restore", *words, "--to-home", str(home.folder))
 
 
-@pytest.mark.sqlite_first
 def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     town: Town, shelf: Shelf, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -17,7 +17,7 @@ from mulin.project.moving.target import with_schema
 from tests.cluster import empty_database
 from tests.project.homes import Home
 
-pytestmark = [pytest.mark.postgresql, pytest.mark.sqlite_first]  # with `make postgres`: it migrates twice
+pytestmark = pytest.mark.postgresql
 
 SETUP = "import os, django; os.environ['DJANGO_SETTINGS_MODULE'] = 'mulin.project.settings'; django.setup()\n"
 LIFE = """

@@ -191,7 +191,6 @@ def test_every_database_upgrades_and_every_backup_restores(commit: str, tmp_path
                 restores_with_keys_of_today(home, commit, restored)
 
 
-@pytest.mark.sqlite_first
 def test_a_program_reads_api_open311_calendar_and_news(first: Home) -> None:
     with server(first.env(), threads=1) as visit:
 

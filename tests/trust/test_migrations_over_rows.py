@@ -53,7 +53,6 @@ def back_and_forth(stay: list[tuple[str, str]], folder: Path) -> int:
     return int(steps)
 
 
-@pytest.mark.sqlite_first
 def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> None:
     """Those that the demo's dump does not hold yet, and the last one of `access`. The others cannot change."""
     dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", migrated.DUMP.read_text("utf-8")))

@@ -171,6 +171,7 @@ def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, nu
 
 @pytest.mark.once
 @pytest.mark.skipif(not ffmpeg.installed(), reason="ffmpeg is not installed")
+@pytest.mark.full
 def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
     world: World, number: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -94,6 +94,7 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
 
 
 @pytest.mark.once
+@pytest.mark.full
 def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
     rare = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]
     hall.seven().nominate("王𪚥")

@@ -20,6 +20,7 @@ from mulin.core.people.actions import mark_left
 from mulin.core.records import owed
 from tests.apps.sharing.shelves import DAY, Town, card, sound, with_card
 from tests.browsers import signed_in
+from tests.engines.typeset.pdf_text import text_of
 
 ISBN = "9787020002207"
 
@@ -44,10 +45,6 @@ def photographed(code: str, kind: str = "Code128") -> io.BytesIO:
     file.seek(0)
     file.name = "photo.jpg"
     return file
-
-
-def text_of(pdf: bytes) -> str:
-    return subprocess.run(["pdftotext", "-", "-"], input=pdf, capture_output=True, check=True).stdout.decode()
 
 
 def out() -> dict[str, str]:
@@ -141,6 +138,7 @@ def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: To
         assert list(Client().get("/borrow/", {"q": asked}).context["page"]) == [Item.objects.get()]
 
 
+@pytest.mark.full
 def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
     town.add("老街" * 30, town.village, count=2, call_number="I247.5/12")
     path = reverse("sharing:sheet", args=[town.village.uuid, "labels"])

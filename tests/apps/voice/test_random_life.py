@@ -326,7 +326,6 @@ def live(seed: int, steps: int) -> tuple[Street, Days, People]:
     return street, days, people
 
 
-@pytest.mark.sqlite_first
 @pytest.mark.django_db
 def test_whatever_is_tried_the_register_and_the_tables_agree() -> None:
     street, days, people = live(20261124, STEPS)

@@ -42,7 +42,6 @@ def test_the_real_hasher_is_argon2_as_django_ships_it():
     assert real.PASSWORD_HASHERS[0] == "django.contrib.auth.hashers.Argon2PasswordHasher"
 
 
-@pytest.mark.sqlite_first
 def test_passwords_are_argon2_and_old_hashes_are_renewed(worker, now):
     assert worker.password.startswith("argon2$argon2id$")
     Login.objects.update(password=make_password(GOOD, hasher="pbkdf2_sha256"))

@@ -69,7 +69,6 @@ def said(**changes: Any) -> Callable[[Any], None]:
     return change
 
 
-@pytest.mark.sqlite_first
 @pytest.mark.django_db
 @pytest.mark.parametrize(
     ("change", "code", "level"),

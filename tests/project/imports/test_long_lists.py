@@ -204,7 +204,6 @@ def child(word: str) -> None:
     run_one(lambda: timezone.now() + timedelta(hours=int(hours)))
 
 
-@pytest.mark.sqlite_first
 @pytest.mark.django_db(transaction=True)
 def test_a_worker_killed_ten_times_doubles_nobody_and_loses_nobody(tmp_path: Path, settings: Any) -> None:
     town = build()

@@ -66,7 +66,6 @@ def file_of(path: Path, rows: list[list[str]], encoding: str) -> Path:
     return path
 
 
-@pytest.mark.sqlite_first
 def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> None:
     rows, how = broken(1)
     path = file_of(tmp_path / "m.csv", rows, "gb18030")

@@ -106,7 +106,6 @@ def kill(times: int, home: Path) -> None:
     assert '"route": "voice:say"' in said
 
 
-@pytest.mark.sqlite_first
 @pytest.mark.django_db(transaction=True)
 def test_six_kills_while_posts_arrive(tmp_path: Path) -> None:
     kill(6, tmp_path)

@@ -47,7 +47,7 @@ def town(transactional_db: None) -> Iterator[World]:
     cache.clear()
 
 
-@pytest.fixture(params=["json", pytest.param("xml", marks=pytest.mark.sqlite_first)])  # both ask the same SQL
+@pytest.fixture(params=["json", "xml"])
 def client_of(request: pytest.FixtureRequest, live_server: LiveServer, town: World) -> Callable[..., Client]:
     def make(api_key: str = "", way: str = "v2", form: str = request.param) -> Client:
         return Client(f"{live_server.url}/open311/{way}", form, api_key)

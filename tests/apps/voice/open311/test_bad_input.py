@@ -30,7 +30,6 @@ BOMB = (
 )
 
 
-@pytest.mark.sqlite_first
 @pytest.mark.parametrize(
     ("fields", "status", "about"),
     [
@@ -55,7 +54,6 @@ def test_what_is_wrong_is_said(client_of: Make, fields: dict[str, str], status: 
     assert Voice.objects.count() == 0
 
 
-@pytest.mark.sqlite_first
 def test_everything_wrong_is_said_at_once(client_of: Make) -> None:
     answer = client_of(token()).post(service_code="utilities", lat="x", long="y")
     assert len(answer.valid("errors")) == 2
@@ -129,7 +127,6 @@ def test_what_there_is_not_answers_404(client_of: Make, path: str) -> None:
     assert (answer.status, answer.valid("errors")[0]["code"]) == (404, 404)
 
 
-@pytest.mark.sqlite_first
 @pytest.mark.parametrize(
     ("accept", "kind"),
     [

@@ -1,0 +1,86 @@
+"""Splits the tests between `make test` and `make test-full` (a plugin named in pyproject.toml).
+
+A test without the mark `full` needs nothing but Python. It runs with an empty PATH and with a generated typeface in
+place of the machine's, so a test that needs more fails on every machine, and not only on a newcomer's.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Generator
+
+import pytest
+
+FULL_MARKS = {"browser", "postgresql", "soak", "chrome69"}
+FULL_PATHS = (
+    # real typefaces or a C compiler
+    "src/mulin/engines/identity/",
+    "src/mulin/engines/typeset/",
+    "tests/engines/identity/",
+    "tests/engines/typeset/",
+    "tests/test_compiled.py",
+    # whole installations, packages and servers
+    "tests/promises/test_installations.py",
+    "tests/project/checking/",
+    "tests/project/serving/",
+    "tests/project/test_backup_",
+    "tests/project/test_cut_off.py",
+    "tests/project/test_deploy.py",
+    "tests/project/test_erasure_canaries.py",
+    "tests/project/test_faults.py",
+    "tests/project/test_migrating.py",
+    "tests/project/test_move.py",
+    "tests/project/test_package.py",
+    "tests/project/test_restore.py",
+    "tests/project/test_two_schemas.py",
+    "tests/trust/test_migrations_over_rows.py",
+    "tests/trust/test_two_servers.py",
+    # the demo, the benchmarks and simulated years
+    "tests/project/bench/",
+    "tests/project/demo/",
+    "tests/project/year/",
+)
+ON_REQUEST = {"soak": "MULIN_SOAK", "postgresql": "DATABASE_URL", "chrome69": "CHROME69"}  # mark: variable
+
+
+def _is_full(item: pytest.Item) -> bool:
+    return (
+        item.nodeid.startswith(FULL_PATHS)
+        or any(mark.name in FULL_MARKS for mark in item.iter_markers())
+        or "postgres_url" in getattr(item, "fixturenames", ())
+    )
+
+
+@pytest.hookimpl(tryfirst=True)  # before -m looks at the marks
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Mark the tests of `make test-full`. Those that run only on request are deselected, not skipped."""
+    for item in filter(_is_full, items):
+        item.add_marker(pytest.mark.full)
+    away = {mark for mark, variable in ON_REQUEST.items() if not os.environ.get(variable)}
+    left = [item for item in items if any(mark.name in away for mark in item.iter_markers())]
+    if left:
+        gone = set(left)
+        items[:] = [item for item in items if item not in gone]
+        config.hook.pytest_deselected(items=left)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
+    """Hide the machine's programs and typefaces from a quick test and from the fixtures it sets up."""
+    if item.get_closest_marker("full"):
+        return (yield)
+    from tests.typeface import load_font_book  # noqa: PLC0415 - settings first
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PATH", "")
+        patch.setattr("mulin.engines.typeset.FontBook.of_machine", load_font_book)
+        return (yield)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """In CI a skipped test fails."""
+    report = yield
+    if report.skipped and os.environ.get("CI"):
+        report.outcome, report.longrepr = "failed", f"skipped in CI: {report.longrepr}"
+    return report
