@@ -65,3 +65,45 @@ def test_every_mobile_number_is_one(number: str) -> None:
 def test_the_country_code_makes_no_other_number() -> None:
     assert digits("+86 138-0000-1234") == digits("0086 13800001234") == digits("13800001234")
     assert mask("+86 138-0000-1234") == "138****1234"
+
+
+@pytest.mark.parametrize(
+    ("text", "kept"),
+    [
+        ("8613800001234", "13800001234"),
+        ("013800001234", "13800001234"),
+        ("联系电话：010-65001234", "010-65001234"),
+        ("Tel: 138 0000 1234", "138 0000 1234"),
+        ("8800 1234", "8800 1234"),
+        ("88001234-801", "88001234-801"),
+        ("0571-12345", "0571-12345"),
+        ("661234", "661234"),
+        ("+852 9123 4567", "+852 9123 4567"),
+        ("+1 202 555 0123", "+1 202 555 0123"),
+        ("000-0000-0001", "000-0000-0001"),
+    ],
+)
+def test_numbers_that_can_exist(text: str, kept: str) -> None:
+    assert clean(text) == kept
+
+
+@pytest.mark.parametrize(
+    ("text", "why"),
+    [
+        *((text, "身份证号") for text in ("999999195103050113", "99999919510305011X", "999999510305011")),
+        *(
+            (text, "没有.*这样的电话号码")
+            for text in ("12000001234", "0571-880012", "0571-880012345", "5-701", "5-2-701")
+        ),
+        *((text, "没有.*这样的电话号码") for text in ("+852 9123", "+999 1234567", "400 800 123", "6222020200112233")),
+    ],
+)
+def test_numbers_that_no_network_has_are_refused(text: str, why: str) -> None:
+    with pytest.raises(Refusal, match=why):
+        clean(text)
+
+
+def test_a_number_that_is_stored_already_is_not_checked_again() -> None:
+    assert clean("0571-1", stored={"0571-1"}) == "0571-1"
+    with pytest.raises(Refusal):
+        clean("0571-2", stored={"0571-1"})

@@ -83,6 +83,7 @@ class FacilitiesImport:
         closed = Facility.objects.exclude(ends_on=None).values_list("place_path", "need", "name")
         self._closed = {(path, need, name_key(name)) for path, need, name in closed}
         self._closing: list[Facility] = []
+        self._phones = {row.phone for row in self._known.values()}
         self._new: list[Facility] = []
         self._changed: list[tuple[Facility, Facts]] = []
         self._seen: set[tuple[str, str, str]] = set()
@@ -122,7 +123,7 @@ class FacilitiesImport:
         path = row.read("community", "", self._home, tidy(row.text("community")))
         lon, lat = row.read("lat", NOWHERE, self._point, row.text("lat"), row.text("lon"))
         hours = row.read("hours", None, kept, row.text("hours"))
-        phone = row.read("phone", "", phones.clean, row.text("phone"))
+        phone = row.read("phone", "", phones.clean, row.text("phone"), self._phones)
         wheels = row.read("step_free", "", _wheels, row.text("step_free"))
         if row.faults:
             return ""

@@ -23,7 +23,7 @@ from mulin.core.places.many import add_places
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normal import name_key, tidy
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.typed import plain
+from mulin.core.typed import phones, plain
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.fields import PLACES, Mapped
 from mulin.project.imports.journal import Journal
@@ -130,6 +130,9 @@ class PlacesImport:
         if before is not None and _is_another_place(before, name):
             said = _("代号 %(code)s 是%(name)s的。改了名，请到“地方”里改；是另一处，请换一个代号。")
             raise Wrong("code", said % {"code": code, "name": before.title})
+        phone = row.read("phone", "", phones.clean, row.text("phone"), [before.phone] if before else [])
+        if row.faults:
+            return ""
         place = Place(
             kind=kind,
             code=code,
@@ -137,7 +140,7 @@ class PlacesImport:
             name=name,
             name_key=name_key(name, LONGEST_NAME),
             name_en=tidy(row.text("name_en"))[:120] or (before.name_en if before else ""),
-            phone=tidy(row.text("phone"))[:40] or (before.phone if before else ""),
+            phone=phone or (before.phone if before else ""),
             lat_e7=lat if lat is not None else before.lat_e7 if before else None,
             lon_e7=lon if lon is not None else before.lon_e7 if before else None,
         )

@@ -69,6 +69,7 @@ class UnitsImport:
         self._atlas = Atlas()
         groups = list(Group.objects.all())
         self._by_key = {group.key: group for group in groups}
+        self._phones = {group.phone for group in groups}
         self._by_name = {(group.place_path, group.name_key): group for group in groups}
         self._rows: list[_Row] = []
         self._ending: list[Group] = []
@@ -107,7 +108,7 @@ class UnitsImport:
     def _take(self, row: Row) -> str:
         kind = row.read("kind", None, _kind, row.text("kind"))
         name = row.read("name", "", clean_name, row.text("name"), LONGEST_NAME)
-        phone = row.read("phone", "", phones.clean, row.text("phone"))
+        phone = row.read("phone", "", phones.clean, row.text("phone"), self._phones)
         place = row.read("community", None, self._place, tidy(row.text("community")))
         key = row.read("key", "", _key, row.text("key"))
         answers = row.read("answers", None, _answers, row.text("answers"))
