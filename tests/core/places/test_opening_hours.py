@@ -162,3 +162,64 @@ def test_a_night_belongs_to_the_day_it_begins_on_and_holidays_close() -> None:
     assert not bar.open_at(datetime(2026, 3, 2, 2, 0))  # noqa: DTZ001
     assert not bar.open_at(datetime(2026, 3, 2, 1, 59), holiday=True)  # noqa: DTZ001
     assert bar.week == ((0, 120), (6 * 1440 + 1320, 10080))
+
+
+@pytest.mark.parametrize(
+    ("written", "kept"),
+    [
+        ("朝九晚六", "Mo-Su 09:00-18:00"),
+        ("周1-6 早8晚5", "Mo-Sa 08:00-17:00"),
+        ("全年无休 5:30-21:00", "Mo-Su 05:30-21:00"),
+        ("每逢周二 下午两点到四点", "Tu 14:00-16:00"),
+        ("上午9点到2点", "Mo-Su 09:00-14:00"),
+        ("8:30am-4:30pm", "Mo-Su 08:30-16:30"),
+        ("晚上6点到8点半，早上6点到8点", "Mo-Su 06:00-08:00,18:00-20:30"),
+        ("午餐10:30-12:30 晚餐4:30-6:30", "Mo-Su 10:30-12:30,16:30-18:30"),
+        ("法定工作日 9:00-17:30（12:00-14:00午休）", "Mo-Fr 09:00-12:00,14:00-17:30"),
+        ("9:00-17:30，午休12:00-14:00", "Mo-Su 09:00-12:00,14:00-17:30"),
+        ("9:00-17:30（11:30-13:00休息），周日休息", "Mo-Sa 09:00-11:30,13:00-17:30"),
+        ("9:00-17:30，中午不休", "Mo-Su 09:00-17:30"),
+        ("工作日 9:00-17:00，周五 18:30-20:30", "Mo-Th 09:00-17:00; Fr 09:00-17:00,18:30-20:30"),
+        ("22点到6点", "Mo-Su 22:00-06:00"),
+        ("晚上10点-02:00", "Mo-Su 22:00-02:00"),
+        ("10:00-次日02:00", "Mo-Su 10:00-02:00"),
+        ("Mo-Su 09:00-05:00", "Mo-Su 09:00-05:00"),
+        ("Mo-Fr 08:00-12:00; We 18:00-20:00", "Mo-Tu,Th-Fr 08:00-12:00; We 18:00-20:00"),
+    ],
+)
+def test_halves_of_the_day_pauses_and_evenings(written: str, kept: str) -> None:
+    found = read(written)
+    assert found
+    assert found.text == kept
+
+
+@pytest.mark.parametrize(
+    "written",
+    [
+        *("周四 2:00-4:00", "两点到四点", "7点到9点", "6:00-9:00", "08:00-04:30", "19:00-9:30", "晚上8点到6点"),
+        *("09:00-11:00，01:30-04:00", "下午2-3点，4-5点", "下午1:00-4:00 8:00-11:00"),
+    ],
+)
+def test_hours_that_may_be_at_night_or_in_the_afternoon_are_asked_about(written: str) -> None:
+    with pytest.raises(Refusal, match="分不清是上午还是下午"):
+        read(written)
+
+
+@pytest.mark.parametrize(
+    "written",
+    [
+        *("逢二、七 6:00-12:00", "三、五 9:00-11:00", "9:00-17:00（12:00-13:00）", "午休12:00-13:00", "八九点到11点"),
+        *("每天 8:00-12:00，周三 14:00-16:00", "8:00-次日10:00", "8:305-17:00", "8:00-17:00" + "，" * 600),
+    ],
+)
+def test_hours_that_can_be_read_in_two_ways_are_refused(written: str) -> None:
+    with pytest.raises(Refusal, match="看不懂"):
+        read(written)
+
+
+@pytest.mark.parametrize("language", ["zh-hans", "en"])
+def test_stored_hours_that_end_next_morning_say_so_and_can_be_typed_again(language: str) -> None:
+    with translation.override(language):
+        words = said(read("Mo-Su 09:00-05:00"))
+    assert words.endswith(("09:00–次日 05:00", "09:00–next day 05:00"))
+    assert read(words) == read("Mo-Su 09:00-05:00")

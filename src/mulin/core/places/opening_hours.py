@@ -91,6 +91,17 @@ def _short(days: list[int]) -> str:
     return ",".join(SHORT[a] if a == b else f"{SHORT[a]}-{SHORT[b]}" for a, b in _runs(days))
 
 
+def may_end_in_afternoon(slot: Slot) -> bool:
+    """Whether hours that run into the next morning look like a slip for the afternoon, as 09:00-05:00 does."""
+    start, end = slot
+    return start < 13 * 60 and end >= DAY + 60 and start <= end - DAY // 2 < DAY
+
+
+def _said_times(slot: Slot) -> str:
+    start, end = map(_clock, slot)
+    return f"{start}–{_('次日 %(time)s') % {'time': end} if may_end_in_afternoon(slot) else end}"
+
+
 def said(hours: Hours | None) -> str:
     """The hours in the visitor's language."""
     if hours is None:
@@ -100,7 +111,7 @@ def said(hours: Hours | None) -> str:
     for days, slots in _groups(hours.days):
         runs = [names[a] if a == b else _("%(a)s至%(b)s") % {"a": names[a], "b": names[b]} for a, b in _runs(days)]
         when = _("每天") if len(days) == len(names) else _("、").join(runs)
-        times = _("、").join(_times(slot).replace("-", "–") for slot in slots)
+        times = _("、").join(map(_said_times, slots))
         parts.append(f"{when} {whole_day if slots == ((0, DAY),) else times}")
     if not hours.holidays:
         parts.append(_("节假日休息"))

@@ -5,52 +5,59 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Iterable, Iterator
+from datetime import timedelta
 from functools import lru_cache
 from itertools import pairwise
 
 from django.utils.translation import gettext as _
 
 from mulin.core.language import in_english
-from mulin.core.places.opening_hours import DAY, SHORT, Hours, Slot, said
+from mulin.core.places.opening_hours import DAY, SHORT, Hours, Slot, may_end_in_afternoon, said
 from mulin.core.refusals import Refusal
-from mulin.core.typed import arabic
+from mulin.core.typed import HALF, Clock, arabic, parse_clock, refuse
 
-NOON = DAY // 2
+NOON, EVENING = DAY // 2, 17 * 60
+LONGEST = 600  # characters; the short form of a week with other hours on every day fits
+EARLIEST, LATE_MORNING = 5 * 60, 11 * 60  # 5:30-11:00 can only be a morning; 2:00-4:00 and 6:00-9:00 need not be
 MOST_EXCEPTED = 4  # days excepted from hours that name no days; more than that are the days of those hours
 _DAYS = (
     {name.lower(): number for number, name in enumerate(SHORT)}
     | {sign: min(number, 6) for number, sign in enumerate("一二三四五六日天")}
     | {str(number + 1): number for number in range(7)}
 )
-_SETS = dict.fromkeys(("每天", "每日", "天天", "every day", "daily"), range(7)) | {
+_SETS = dict.fromkeys(("每天", "每日", "天天", "全年无休", "全年", "every day", "daily"), range(7)) | {
     "工作日": range(5),
+    "法定工作日": range(5),
     "周末": range(5, 7),
     "双休日": range(5, 7),
 }
 _WORDS = str.maketrans({"、": ",", "。": ";", "\n": ";"})
 _APART = re.compile(r"(?<=\d)\s+(?=[点时])")  # 20 点
-_COUNTED = re.compile(r"[一二三四五六七八九十]+(?=点|时|分|刻|小时)")
+_COUNTED = re.compile(r"(?<![周期拜])[零一二两三四五六七八九十]{1,3}(?=点|时|分|刻|小时)")
+_IDIOM = re.compile(r"[早朝]([五六七八九十\d])晚([四五六七八九十\d]|10)(?![\d:点时.一二])")  # 朝九晚五
+_NUMBERED_DAYS = re.compile(r"((?:周|星期)[1-7][-–—~到至])(?=[1-7](?![\d:点时.]))")  # 周1-5
+_SHORT_FORM = re.compile(r"(?:mo|tu|we|th|fr|sa|su)\b[ -~]*", re.IGNORECASE)
+_MEALS = {"早餐": "上午", "晚餐": "下午"}
 _TOKEN = re.compile(
-    r"(?P<closed>(?:休息|休馆|闭馆|关门|关闭|停业|除外|外|不开放|不营业|不办公|不上班|不开门|不开|off|closed)(?! on)"
+    r"(?P<pause>午休)|(?P<through>中午不休息?|不午休|午餐|中餐)"
+    r"|(?P<closed>(?:休息|休馆|闭馆|关门|关闭|停业|除外|外|不开放|不营业|不办公|不上班|不开门|不开|off|closed)(?! on)"
     r"|closed on public holidays)"
     r"|(?P<open>照常(?:开放|营业)?|不休息?|正常(?:开放|营业))"
     r"|(?P<holiday>ph|(?:法定|国家)?(?:节?假日|节日))"
     r"|(?P<whole>24/7|24小时|全天候?|day and night|24 hours)"
     r"|(?P<rest>(?:其余|其他)(?:时间|日子|每天)?)"
-    r"|(?P<set>每天|每日|天天|工作日|周末|双休日|every day|daily)"
-    r"|(?P<half>上午|早上|早晨|清晨|凌晨|早(?=\d)|中午|下午|傍晚|晚上|晚(?=\d))"
-    r"|(?P<next>次日|第二天)"
+    r"|(?P<set>每天|每日|天天|全年无休|全年|(?:法定)?工作日|周末|双休日|every day|daily)"
+    rf"|(?P<half>早餐|晚餐|(?!am|pm|[早晚](?![\d上晨间]))(?:{HALF}))"
+    r"|(?P<next>次日|第二天|next day)"
     r"|(?P<but>除了?)"
-    r"|(?P<time>\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点|时)|\d{1,2}(?=\s*(?:[-–—~到至,;()周]|星期|礼拜|$))"
-    r"|(?:[01]\d|2[0-4])[0-5]\d)"
+    r"|(?P<time>\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点|时)?(?: ?[ap]m)"
+    r"|\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点钟?|时)(?!\d)|\d{1,2}(?=\s*(?:[-–—~到至,;()周]|星期|礼拜|$))"
+    r"|(?:[01]\d|2[0-4])[0-5]\d(?!\d))"
     r"|(?P<day>(?:每?周|星期|礼拜)(?:[一二三四五六日天]|[1-7](?![\d:点时.]))|[一二三四五六日天]|"
     r"(?:mon?|tue?|wed?|thu?|fri?|sat?|sun?|(?:mon|tues|wednes|thurs|fri|satur|sun)day)(?![a-z]))"
-    r"|(?P<to>[-–—~～到至]|to)|(?P<end>[;)])|(?P<aside>\()|(?P<skip>[\s,:和及逢]+|开放|营业|开门|办公|上班|时间)"
+    r"|(?P<to>[-–—~～到至]|to)|(?P<end>[;)])|(?P<aside>\()|(?P<skip>[\s,:和及]+|每?逢(?=周|星期|礼拜)|开放|营业|开门|办公|上班|时间)"
 )
-_TIME = re.compile(r"(?P<hour>\d{1,2}?)\D?(?P<minute>\d\d|半|[13]刻)?\D?")
-_NEXT, _WHOLE = {"次日", "第二天"}, {"24/7", "24小时", "全天", "全天候", "day and night", "24 hours"}
-_IN_FULL = re.compile(r"\d\d:")
-_MINUTES = {None: 0, "半": 30, "1刻": 15, "3刻": 45}
+_NEXT, _WHOLE = {"次日", "第二天", "next day"}, {"24/7", "24小时", "全天", "全天候", "day and night", "24 hours"}
 
 
 class _Wrong(Exception):  # noqa: N818 - named by what it is
@@ -62,9 +69,15 @@ class _TwoWays(_Wrong):
 
 
 class _Reader:
-    """What has been read so far: days that are waiting for their times, times that are waiting to be used."""
+    """What has been read so far: days that are waiting for their times, times that are waiting to be used.
 
-    def __init__(self) -> None:
+    The `short_form` that is stored, and that maps use, has a 24-hour clock: none of its times is in doubt.
+    """
+
+    def __init__(self, *, short_form: bool) -> None:
+        self.short_form = short_form
+        self.start = Clock(timedelta(), certain=True)  # of the slot that is being read
+        self.start_has_half = self.pause = False
         self.week: list[set[Slot]] = [set() for _day in range(7)]
         self.named: set[int] = set()  # days that have been spoken of
         self.shut: set[int] = set()  # of them those on which it is closed
@@ -82,9 +95,9 @@ class _Reader:
         """Give the times to the days; without days to those just spoken of, else to all.
 
         A later rule wins, but opens no day that was closed. It only adds to what was said before where it is for the
-        same days, or for an afternoon. 每天 adds too, and leaves alone the days whose own hours it would overwrite.
+        same days, an afternoon or an evening. 每天 adds too, and leaves alone the days whose hours it would overwrite.
         """
-        if len(self.times) % 2 or not self.times or self.holiday or self.but:
+        if len(self.times) % 2 or not self.times or self.holiday or self.but or self.pause:
             raise _Wrong
         if not self.days and len(self.shut) > MOST_EXCEPTED and not self.before:  # 工作日 节假日除外 9-17
             raise _Wrong
@@ -95,6 +108,10 @@ class _Reader:
         adds = apart and (self.afternoon or self.daily or not self.days or set(days) == set(self.before))
         if not days or (not self.days and self.before and not apart):
             raise _Wrong
+        if not self.short_form:
+            adds = adds or (apart and min(slots)[0] >= EVENING)
+            if _overlap(slots) or (known and apart and not adds):  # 每天 8-12，周三 14-17: besides, or instead?
+                raise _Wrong
         if self.daily and not adds:
             days = [day for day in days if day not in self.named] or days
         bare = not self.days and (self.bare or not self.before)
@@ -126,7 +143,7 @@ class _Reader:
     def _days_behind(self) -> None:
         """The hours that were given to all days are for those named behind them: 8:00-17:00（周一至周五）."""
         slots = self.week[self.before[0]]
-        if any(end > start for (_begin, end), (start, _stop) in pairwise(sorted(slots))):  # 9-17，10-16（周末）
+        if _overlap(slots):  # 9-17，10-16（周末）
             raise _Wrong
         self.named -= set(self.before)
         self.week = [set() if day in self.before else self.week[day] for day in range(7)]
@@ -141,7 +158,9 @@ class _Reader:
 
     def take(self, kind: str, text: str) -> None:
         """One word."""
-        if kind in {"closed", "open"}:
+        if kind == "pause" or (kind == "closed" and self._ends_with_pause()):
+            self.pause = True
+        elif kind in {"closed", "open"}:
             self._closed(text, closed=kind == "closed")
         elif kind in {"holiday", "but"}:
             self._begin(kind)
@@ -155,7 +174,17 @@ class _Reader:
             self._stop(text)
         elif kind == "aside":
             self.outside = len(self.days)
+        if self.pause and self._ends_with_pause():
+            self._cut_pause()
         self.span = kind == "to" or (self.span and kind == "skip")
+
+    def _ends_with_pause(self) -> bool:
+        """Whether the last slot lies within the one before: 8:30-17:00（12:00-13:30休息）."""
+        last = self.times[-4:]
+        return len(last) == 4 and not len(self.times) % 2 and last[0] < last[2] < last[3] < last[1]
+
+    def _cut_pause(self) -> None:
+        self.times[-4:], self.pause = sorted(self.times[-4:]), False
 
     def _begin(self, kind: str) -> None:
         if self.times:
@@ -168,8 +197,8 @@ class _Reader:
         if text in _NEXT:
             self.next = True
             return
-        self.half = text
-        self.afternoon |= text[0] in "下傍晚"
+        self.half = _MEALS.get(text, text)
+        self.afternoon |= self.half[0] in "下傍晚夜"
 
     def _closed(self, text: str, *, closed: bool) -> None:
         if self.times:
@@ -207,6 +236,8 @@ class _Reader:
             self.days += _SETS[text]
         elif text[:2] in {"其余", "其他"}:
             self.days = [day for day in range(7) if day not in self.named]
+        elif len(text) == 1 and not self.days:  # 逢一、六 are market days of the lunar month
+            raise _Wrong
         else:
             day = _DAYS[text[:2] if text[:2] in _DAYS else text[-1]]
             last = self.days[-1] if self.span and self.days else day - 1
@@ -216,32 +247,67 @@ class _Reader:
         if text in _WHOLE:
             self.times += [0, DAY]
             return
-        found = _TIME.fullmatch(text if len(text) < 4 or not text.isdigit() else f"{text[:2]}:{text[2:]}")
-        if found is None:
-            raise _Wrong
-        hour, minute = int(found["hour"]), found["minute"]
-        value = hour * 60 + (_MINUTES[minute] if minute in _MINUTES else int(minute))
-        evening = self.half.startswith("晚")
-        if self.half[:1] in {"中", "下", "傍", "晚"} and hour < (11 if self.half == "中午" else 12):
-            if evening and hour < 5:
-                raise _TwoWays
-            value += NOON
-        elif evening and hour == 12:
-            value += NOON
-        if value > DAY:
-            raise _Wrong
-        ends, last = len(self.times) % 2, self.times[-1] if self.times else -1
-        if value < last + ends and not self.next and not _IN_FULL.match(text) and (not ends or last < 18 * 60):
+        read = parse_clock(self.half + (f"{text}点" if text.isdigit() and len(text) < 3 else text))
+        if read is None:
+            raise _TwoWays if self.half else _Wrong
+        has_half = bool(self.half) or text.endswith("m")
+        if len(self.times) % 2:
+            self.times.append(self._end_of_slot(read, has_half=has_half))
+        else:
+            self.times.append(self._start_of_slot(read, has_half=has_half))
+            self.start, self.start_has_half = read, has_half
+        self.half, self.next = "", False
+
+    def _start_of_slot(self, read: Clock, *, has_half: bool) -> int:
+        minute = _minutes(read)
+        goes_back = bool(self.times) and minute < self.times[-1]
+        if self.short_form or has_half or self.next:
+            return minute
+        if (minute < EARLIEST and (read.doubtful or goes_back)) or (
+            goes_back and not read.certain and minute < LATE_MORNING
+        ):
+            raise _TwoWays
+        return minute
+
+    def _end_of_slot(self, read: Clock, *, has_half: bool) -> int:
+        start, minute = self.times[-1], _minutes(read)
+        told = self.short_form or has_half or self.next
+        if self.start_has_half and not told and 60 <= minute <= start and minute < NOON + 60:
+            minute += NOON if start < minute + NOON <= DAY else 0  # 下午2点到5点, 上午8点到1点
+            told = minute > start
+        if self.start.doubtful and not told and minute < LATE_MORNING:
+            raise _TwoWays
+        if minute > start and not self.next:
+            return minute
+        if minute > start:
+            raise _Wrong  # longer than a day
+        if not told and not read.certain and (self.start_has_half or start < 18 * 60 or minute + NOON > start):
             raise _TwoWays  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
-        if ends and value <= last:
-            value += DAY
-        self.next = False
-        self.times.append(value)
+        if not told and may_end_in_afternoon((start, minute + DAY)):
+            raise _TwoWays
+        return minute + DAY
+
+
+def _minutes(read: Clock) -> int:
+    return read.after_midnight // timedelta(minutes=1)
+
+
+def _overlap(slots: Iterable[Slot]) -> bool:
+    return any(end > start for (_begin, end), (start, _stop) in pairwise(sorted(slots)))
+
+
+def _as_figures(numeral: re.Match[str]) -> str:
+    if len(numeral[0]) > 1 and not {"十", "零"} & set(numeral[0]):  # 一两点 is no 12点
+        raise _Wrong
+    return arabic(numeral[0])
 
 
 def _words(text: str) -> Iterator[tuple[str, str]]:
+    if len(text) > LONGEST:
+        raise _Wrong
     plain, at = unicodedata.normalize("NFKC", text).lower().translate(_WORDS), 0
-    plain = _APART.sub("", _COUNTED.sub(lambda found: arabic(found[0]), plain))
+    plain = _NUMBERED_DAYS.sub(r"\1周", _IDIOM.sub(r"早\1点到晚\2点", plain))
+    plain = _APART.sub("", _COUNTED.sub(_as_figures, plain))
     while at < len(plain):
         found = _TOKEN.match(plain, at)
         if found is None:
@@ -264,17 +330,17 @@ def kept(text: str) -> Hours | None:
     """
     if not text.strip():
         return None
-    reader = _Reader()
+    reader = _Reader(short_form=_SHORT_FORM.fullmatch(text) is not None)
     try:
         for kind, word in _words(text):
             reader.take(kind, word)
         reader.end()
     except _TwoWays as wrong:
         asked = _("“%(text)s”分不清是上午还是下午。开放时间请按 24 小时写，像 9:00-17:00 这样。")
-        raise Refusal(asked % {"text": text.strip()[:40]}) from wrong
+        raise refuse(asked, text) from wrong
     except _Wrong as wrong:
         example = _("看不懂“%(text)s”。开放时间请像这样写：周一至周五 8:00-17:00；周六 8:00-12:00。")
-        raise Refusal(example % {"text": text.strip()[:40]}) from wrong
+        raise refuse(example, text) from wrong
     return Hours(tuple(tuple(sorted(slots)) for slots in reader.week), reader.holidays)
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from datetime import date
 from typing import Any
 
 from django import forms
@@ -15,18 +14,19 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.core import typed
 from mulin.core.fields import WholeField, validating
 from mulin.core.pages import Request, page
 from mulin.core.records import calendar, holiday_file
 from mulin.core.records.calendar import Entered
 from mulin.core.records.days import local_day
 from mulin.core.records.models import CalendarDay
+from mulin.core.refusals import Refusal
 from mulin.core.submit import status, submit
 
 MOST_BYTES, MOST_LINES = 100_000, 120
 WORKED = {"上班": True, "补班": True, "work": True, "放假": False, "休": False, "休息": False, "free": False}
 APART = re.compile(r"[,，;；\t]+")
-DAY = re.compile(r"(\d{4})\s*[-/.年]\s*(\d{1,2})\s*[-/.月]\s*(\d{1,2})\s*日?")
 
 
 def read_lines(text: str) -> list[Entered]:
@@ -45,13 +45,12 @@ def read_lines(text: str) -> list[Entered]:
         )
     for number, line in lines:
         cells = [cell.strip().strip('"') for cell in APART.split(line)]
-        match = DAY.fullmatch(cells[0])
-        if match is None and number == lines[0][0] and not any(sign.isdigit() for sign in line):
+        if number == lines[0][0] and not any(sign.isdigit() for sign in line):
             continue
         works = WORKED.get(cells[1].lower()) if len(cells) > 1 else None
         try:
-            day = date(*map(int, match.groups())) if match else None
-        except ValueError:
+            day = typed.day(cells[0])
+        except Refusal:
             day = None
         if day is None or works is None:
             raise forms.ValidationError(
@@ -69,6 +68,7 @@ class DaysForm(forms.Form):
     days = forms.CharField(
         label=gettext_lazy("哪几天"),
         required=False,
+        max_length=MOST_BYTES,
         widget=forms.Textarea(attrs={"rows": 5, "placeholder": "2027-01-01，放假，元旦"}),
         help_text=gettext_lazy("一行一天：日期，放假或上班，名称。周末放假的不用写；写过的日子再写一次，就按新的算。"),
     )

@@ -2,12 +2,13 @@
 
 Lists, forms, search and codes read with these functions, so that the same text means the same everywhere. Each reader
 consumes the whole text. A text that can be read in two ways is refused with a sentence that quotes it and shows how to
-write it. Doors and opening hours are read in `core.places`, telephone numbers in `core.people`.
+write it. Telephone numbers are read in `phones`, doors and opening hours in `core.places`.
 """
 
 from __future__ import annotations
 
-from mulin.core.typed.days import YEARS, ZONE, clock, day, moment, read_term, year
+from mulin.core.typed.clocks import HALF, Clock, clock, parse_clock
+from mulin.core.typed.days import YEARS, ZONE, day, moment, read_term, year
 from mulin.core.typed.numerals import arabic, whole
 from mulin.core.typed.quantities import (
     AREA_UNITS,
@@ -24,11 +25,13 @@ from mulin.core.typed.text import LONGEST, as_uuid, plain, plain_value, refuse
 
 __all__ = [
     "AREA_UNITS",
+    "HALF",
     "LARGEST",
     "LONGEST",
     "MONEY_UNITS",
     "YEARS",
     "ZONE",
+    "Clock",
     "Quantity",
     "arabic",
     "as_uuid",
@@ -36,6 +39,7 @@ __all__ = [
     "day",
     "find_area_unit",
     "moment",
+    "parse_clock",
     "plain",
     "plain_value",
     "read_area",

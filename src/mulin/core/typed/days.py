@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.refusals import Refusal
+from mulin.core.typed.clocks import HALF, ROUGH_TIME, Clock, ask_half_of_day, parse_clock
 from mulin.core.typed.numerals import arabic
 from mulin.core.typed.text import plain_value, refuse
 
@@ -19,44 +20,36 @@ ZONE = ZoneInfo("Asia/Shanghai")
 YEARS = range(1850, 2150)  # any other year is a slip of the finger
 
 _WEEKDAY = re.compile(r"[( ]*(?:星期|礼拜|周)([一二三四五六日天])[) ]*")
+_AROUND = re.compile(r"^(?:自|从|截至|截止到?)|(?<=[日号\d]) ?(?:起|止|为止)$|(?<=[日号])[之以]?前$")  # still that day
+_NOUGHT = re.compile("(?<=[一二九])o|o(?=[一二三四五六七八九年])")  # the letter, where 〇 is hard to type
+_ROUGHLY = re.compile("[年月][一二两三四五六七八九]{2}")  # 一二月 is not December
+_DAY_ENDS = r"(?:(?!\d)|(?<=\d\d)(?=\d\d:))"  # some exports leave no blank before the time
 _DAYS = (
     re.compile(r"(?P<year>\d{4})(?P<month>\d\d)(?P<day>\d\d)"),
     re.compile(
-        r"(?P<year>\d{4}) ?(?P<mark>[-./,、 ]) ?(?P<month>\d{1,2})(?!\d)(?: ?(?P=mark) ?(?P<day>\d{1,2})(?!\d))?"
+        r"(?P<year>\d{4}) ?(?P<mark>[-./\\,、。 ]) ?(?P<month>\d{1,2})(?!\d)"
+        rf"(?: ?(?P=mark) ?(?P<day>\d{{1,2}}){_DAY_ENDS}[日号]?)?"
     ),
     re.compile(r"(?P<year>\d{4}) ?年 ?(?P<month>\d{1,2}) ?月(?: ?(?P<day>\d{1,2})(?![\d:点时]) ?[日号]?)?"),
+    re.compile(r"(?P<year>\d{4}) ?年 ?(?P<month>\d{1,2})\.(?P<day>\d{1,2})(?![\d:点时])[日号]?"),
+)
+_MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
+_MONTH = rf"(?P<month>{'|'.join(_MONTHS)})(?:r?uary|ch|il|e|y|ust|t|tember|[eo]m?ber)?"
+_ENGLISH_DAYS = (
+    re.compile(rf"(?P<day>\d\d?)[ -]{_MONTH}[ -](?P<year>\d{{4}})(?P<time> .*)?"),
+    re.compile(rf"{_MONTH} (?P<day>\d\d?),? (?P<year>\d{{4}})(?P<time> .*)?"),
+    re.compile(rf"[a-z]{{3}} {_MONTH} (?P<day>\d\d)(?P<time> [\d:]{{8}}) cst (?P<year>\d{{4}})"),  # as Java exports it
 )
 _YEAR_LAST = re.compile(r"\d{1,2} ?[-./ ] ?\d{1,2} ?[-./ ] ?\d{4}(?!\d).*")
 _YEAR_SHORT = re.compile(r"\d\d(?: ?[-./] ?\d{1,2} ?[-./] ?\d{1,2}| ?年.*)")
 _YEAR_MISSING = re.compile(r"\d{1,2} ?[-./月] ?\d{1,2} ?[日号]?(?: .*)?")
 
-_HALVES = {
-    "凌晨": range(7),
-    "清晨": range(12),
-    "早晨": range(12),
-    "早上": range(12),
-    "上午": range(12),
-    "am": range(12),
-    "中午": range(11, 15),
-    "下午": range(12, 24),
-    "pm": range(12, 24),
-    "傍晚": range(17, 24),
-    "晚上": range(17, 24),
-}
-_HALF = "|".join(_HALVES)
-_CLOCKS = tuple(
-    re.compile(rf"(?P<iso>t)?(?P<half>{_HALF})?{clock}(?P<after>am|pm)?(?P<zone>z|utc|[+-]\d\d:?\d\d)?")
-    for clock in (
-        r"(?P<hour>\d{1,2})[:.](?P<minute>\d\d)(?:[:.](?P<second>\d\d)(?:\.(?P<part>\d{1,6})\d*)?)?",
-        r"(?P<hour>\d{1,2})[点时](?:(?P<minute>\d{1,2})分?(?:(?P<second>\d{1,2})秒)?)?",
-        r"(?P<hour>\d\d)(?P<minute>\d\d)(?P<second>\d\d)?",
-    )
-)
+_ZONED = re.compile(r"(?P<iso>t)?(?P<clock>.*?)(?: ?(?P<zone>z|utc|[+-]\d\d:?\d\d)|许)?")
+_REPUBLIC = re.compile(r"民国 ?([1-9]|[12]\d|3[0-8]) ?年")  # as old household registers count: its year 1 is 1912
 _YEAR = re.compile(r"(?P<year>\d{4})(?: ?年| ?[-./年] ?(?:0?[1-9]|1[0-2]) ?月?|(?:0[1-9]|1[0-2]))?")
+_LUNAR = re.compile(r"(\d{4})年(?:农历)?(?:[1-9正]|10)月初\d\d?")  # a later lunar month may lie in the next year
 _COUNTED_YEAR = re.compile(r"\d,?\d{3}(?:\.0+)?")
 _UNTIL = re.compile(r"起? ?(?:至|到|[-~〜]+|to) ?|起,?| ")
-_PARTS = (("整", ""), ("点半", "点30分"), ("点1刻", "点15分"), ("点3刻", "点45分"))
-
 
 _NO_DAY = (
     (_YEAR_LAST, gettext_lazy("“%(text)s”分不清哪个是月、哪个是日。请把年份写在前面，像 2026-11-03 这样。")),
@@ -65,13 +58,22 @@ _NO_DAY = (
 )
 
 
+def _year_first(written: str) -> str:
+    """A day with the English name of its month as 2026-11-03; any other text as it is."""
+    found = next((found for form in _ENGLISH_DAYS if (found := form.fullmatch(written))), None)
+    if found is None:
+        return written
+    return f"{found['year']}-{_MONTHS.index(found['month']) + 1}-{found['day']}{found['time'] or ''}"
+
+
 def _begin(text: str) -> tuple[date, str]:
-    """The day a text begins with, and what follows it, without blanks."""
-    written = plain_value(text)
+    """The day a text begins with, and what follows it."""
+    written = _year_first(plain_value(text))
     if not written:
         raise Refusal(_("这里还没有填"))
     weekday = _WEEKDAY.search(written)
-    written = arabic(_WEEKDAY.sub(" ", written)).strip()
+    spelled = _AROUND.sub("", _NOUGHT.sub("〇", _WEEKDAY.sub(" ", written).strip())).replace("年元月", "年1月")
+    written = "" if _ROUGHLY.search(spelled) or ROUGH_TIME.search(spelled) else arabic(spelled).strip()
     found = next((found for form in _DAYS if (found := form.match(written))), None)
     if found is None:
         other = _("看不懂日期“%(text)s”。请像 2026-11-03 这样写。")
@@ -86,38 +88,30 @@ def _begin(text: str) -> tuple[date, str]:
         raise refuse(_("请核对“%(text)s”的年份。"), text)
     if weekday and "一二三四五六日".index(weekday[1].replace("天", "日")) != read.weekday():
         raise refuse(_("“%(text)s”的日期和星期对不上，请核对。"), text)
-    return read, written[found.end() :].replace(" ", "")
+    return read, written[found.end() :].strip()
 
 
-def _time(written: str) -> tuple[timedelta, tzinfo] | None:
-    """The time of the day and its zone, or None when it is no time or could be two."""
-    for old, new in _PARTS:
-        written = written.replace(old, new)
-    found = next((found for form in _CLOCKS if (found := form.fullmatch(written))), None)
-    if found is None:
+def _time(written: str) -> tuple[Clock, tzinfo] | None:
+    """The time of the day and its zone, or None when it is no time."""
+    found = _ZONED.fullmatch(written)
+    read = parse_clock(found["clock"]) if found else None
+    if found is None or read is None:
         return None
-    hour, minute, second = (int(found[part] or 0) for part in ("hour", "minute", "second"))
-    half, zone = found["half"] or found["after"], found["zone"]
-    if half:
-        if hour == 12 and (half == "am" or (half == "上午" and found["second"])):  # programs write midnight so
-            hour = 0
-        hour = next((one for one in (hour, hour + 12) if one in _HALVES[half] and (one == hour or hour < 12)), 99)
-    part = (found.groupdict().get("part") or "").ljust(6, "0")
-    read = timedelta(hours=hour, minutes=minute, seconds=second, microseconds=int(part))
-    if minute > 59 or second > 59 or read > timedelta(days=1):
-        return None
+    zone = found["zone"]
     if not zone:
         return read, ZONE
     if zone in {"z", "utc"}:
         return read, UTC
-    if zone[0] == "-" and not (found["iso"] or found["second"]):  # 9:00-10:00 is an hour, not a time in Hawaii
+    if zone[0] == "-" and not (found["iso"] or found["clock"].count(":") == 2):  # 9:00-10:00 is not a time in Hawaii
         return None
     ahead = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))
     return (read, timezone(-ahead if zone[0] == "-" else ahead)) if ahead < timedelta(days=1) else None
 
 
-def moment(text: str) -> datetime:
+def moment(text: str, *, twenty_four: bool = False) -> datetime:
     """A day and a time; a day alone is its midnight. What names no zone is time in Shanghai.
+
+    A time like 3:05 is asked about, unless the text is known to come from a `twenty_four` hour clock.
 
     Examples
     --------
@@ -125,10 +119,13 @@ def moment(text: str) -> datetime:
     ('2026-11-03T20:05:00+08:00', '2026-11-03T08:05:00+08:00')
     """
     begun, rest = _begin(text)
-    found = _time(rest) if rest else (timedelta(), ZONE)
+    found = _time(rest) if rest else (Clock(timedelta(), certain=True), ZONE)
     if found is None:
         raise refuse(_("看不懂时间“%(text)s”。请像 2026-11-03 08:05 这样写。"), text)
-    return (datetime.combine(begun, time(), tzinfo=found[1]) + found[0]).astimezone(ZONE)
+    read, zone = found
+    if read.doubtful and (read.spoken or not twenty_four):
+        raise ask_half_of_day(read, text)
+    return (datetime.combine(begun, time(), tzinfo=zone) + read.after_midnight).astimezone(ZONE)
 
 
 def day(text: str) -> date:
@@ -141,19 +138,9 @@ def day(text: str) -> date:
     """
     begun, rest = _begin(text)
     found = _time(rest) if rest else None
-    if rest and found is None:
+    if rest and found is None and not re.fullmatch(HALF, rest):
         raise refuse(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。"), text)
     return begun if found is None or found[1] is ZONE else moment(text).date()
-
-
-def clock(text: str) -> time:
-    """A time of the day: 8:05, 0805, 8点半, 下午3点."""
-    found = _time(arabic(plain_value(text)).replace(" ", ""))
-    if found and found[0] == timedelta(days=1):
-        raise refuse(_("“%(text)s”是第二天的零点，请写 00:00。"), text)
-    if found is None or found[1] is not ZONE:
-        raise refuse(_("看不懂时间“%(text)s”。请像 08:05 这样写。"), text)
-    return (datetime.combine(date.min, time()) + found[0]).time()
 
 
 @lru_cache(maxsize=1000)  # a roll of a whole street names some hundred of them
@@ -166,6 +153,9 @@ def year(text: str) -> int:
     [1944, 1944, 1944, 1944, 1944, 1944]
     """
     written = re.sub(r" ?(?:出生|生人|生)$", "", arabic(plain_value(text)))
+    if republic := _REPUBLIC.fullmatch(written):
+        return 1911 + int(republic[1])
+    written = _LUNAR.sub(r"\1", written)
     if _COUNTED_YEAR.fullmatch(written):  # a spreadsheet took it for an amount: 1,944 or 1944.00
         written = written.partition(".")[0].replace(",", "")
     found = _YEAR.fullmatch(written)
@@ -185,7 +175,7 @@ def read_term(text: str) -> tuple[date, date]:
     >>> [day.isoformat() for day in read_term("2024.1.1-2028.12.31")]
     ['2024-01-01', '2028-12-31']
     """
-    written = plain_value(text).removeprefix("自").removeprefix("从").removesuffix("止")
+    written = plain_value(text)
     found = set()
     for mark in _UNTIL.finditer(written):  # a dash also stands inside a day, so every one is tried
         with suppress(Refusal):

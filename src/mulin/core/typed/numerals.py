@@ -24,7 +24,7 @@ _DIGIT_BY_DIGIT = re.compile(
 )  # without a nought: 七八, a guess
 _DECIMALS = re.compile("[0-9]+|[零〇○一二三四五六七八九]+")
 _NOT_A_COUNT = re.compile(r"^[1-9]\d{0,2}\.000$|\d[万亿]")  # 3.000 may be 3,000; 10万 is a sum in the wrong field
-_IN_TEXT = re.compile(rf"(?<!\d)[{_SPOKEN}十百千][0{_SPOKEN}十百千万]*+(?!\d)")
+_IN_TEXT = re.compile(rf"(?<![\d{_SPOKEN}十百千])[{_SPOKEN}十百千][0{_SPOKEN}十百千万]*+(?!\d)")
 
 
 def parse_number(written: str, *, clipped: bool = True) -> Fraction | None:
@@ -111,7 +111,7 @@ def _as_digits(numeral: str) -> str:
 
 def whole(text: str) -> int:
     """A whole number: 12, １２, 1,200, 十二. Neither 七八 nor 3.000 is one."""
-    written = plain_value(text)
+    written = plain_value(text).removesuffix("个")  # any other unit may be the wrong one for its field
     unsigned = written[1:] if written[:1] in {"+", "-"} else written
     value = parse_number(unsigned)
     if value is None or value.denominator != 1 or value >= 10**15 or _NOT_A_COUNT.search(unsigned):

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Collection, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
 from itertools import takewhile
@@ -25,6 +24,7 @@ from mulin.core.places.normal import name_key
 from mulin.core.places.queries import community_path, without_door
 from mulin.core.records.writing import writing
 from mulin.core.refusals import Refusal
+from mulin.core.typed.phones import refuse_identity_number
 from mulin.project.imports.fields import NOTHING, VOICES, Mapped, head_key
 from mulin.project.imports.heard_before import Earlier, Message, Outcome, in_register, letters, numbered, ticket
 from mulin.project.imports.journal import Journal
@@ -37,7 +37,8 @@ from mulin.project.spreadsheet import LONGEST_CELL, Cell, Line, Sheet
 ALIKE = ("words", "title", "user", "phone", "community", "where", "door")
 _SECONDS = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")
 _SCIENTIFIC = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")
-_HALF_DAY = re.compile(r"\s*(?:凌晨|早上|上午|中午|下午|傍晚|晚上|夜里)$")
+_HALF_DAY = re.compile(rf"(?<!\s)\s*(?:{typed.HALF})(?<![ap]m)$")
+_AFTER_NOON = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 24-hour clock writes it
 _SECRECY = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
 _NO_SECRET = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *NOTHING})
 _REPLIES = ("答复内容", "回复内容", "答复意见", "办理结果", "处理结果", "办理情况", "处理情况", "答复", "回复")
@@ -47,27 +48,28 @@ DIGITS = 15  # of a number that a spreadsheet keeps
 
 def whole(title: str, words: str) -> str:
     """Title and words as one text, without the title where the words say it already."""
-    title, words = title.strip(), re.sub(r"[ \t]*\n\s*", "\n", words).strip()
+    title, words = title.strip(), re.sub(r"(?<![ \t])[ \t]*\n\s*", "\n", words).strip()
     return words if title in words else f"{title}\n{words}".strip()
 
 
-def moment(day: str, time: str) -> datetime | None:
+def moment(day: str, time: str, *, twenty_four: bool = False) -> datetime | None:
     """When it was said, from one column or from two; nothing when nothing is written."""
     if not day or not _HALF_DAY.sub("", time):  # which half of the day it was is no time
         written = day or time
-        return _dated(_HALF_DAY.sub("", written) or written) if written else None
-    try:
-        clock = typed.clock(time)
-    except Refusal:
-        return typed.moment(time)
-    return datetime.combine(typed.day(day), clock, tzinfo=typed.ZONE)
+        return _dated(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four) if written else None
+    if not _is_clock(time):
+        return typed.moment(time, twenty_four=twenty_four)
+    return datetime.combine(typed.day(day), typed.clock(time, twenty_four=twenty_four), tzinfo=typed.ZONE)
 
 
 def _is_clock(text: str) -> bool:
-    with suppress(Refusal):
-        typed.clock(text)
-        return True
-    return False
+    return len(text) <= typed.LONGEST and typed.parse_clock(typed.plain_value(text)) is not None
+
+
+def _has_24_hour_clock(sheet: Sheet, mapped: Mapped) -> bool:
+    """Whether some row shows that 3:05 in this list is at night."""
+    columns = [mapped[code] for code in ("day", "time") if code in mapped]
+    return any(_AFTER_NOON.search(line.cells[column].text) for line in sheet.lines for column in columns)
 
 
 def _date_column(day: str, time: str) -> str:
@@ -75,10 +77,10 @@ def _date_column(day: str, time: str) -> str:
     return "day" if day and (not _HALF_DAY.sub("", time) or _is_clock(time)) else "time"
 
 
-def _dated(text: str) -> datetime:
+def _dated(text: str, *, twenty_four: bool) -> datetime:
     if _is_clock(text):
         raise Refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。") % {"text": text})
-    return typed.moment(text)
+    return typed.moment(text, twenty_four=twenty_four)
 
 
 def _said(text: str) -> str:
@@ -121,10 +123,12 @@ class VoicesImport:
         self._rounded: Collection[int] = ()
         self._replies: dict[int, str] = {}
         self._still_waiting: list[int] = []  # lines that the list calls closed
+        self._twenty_four = False
 
     def survey(self, sheet: Sheet, mapped: Mapped) -> None:
         """Look at a whole list of which parts will be checked: it shows which ticket numbers were rounded."""
         self._whole, self._rounded = sheet, rounded(sheet, mapped)
+        self._twenty_four = _has_24_hour_clock(sheet, mapped)
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Every mistake of the list, or of a part of it."""
@@ -140,7 +144,7 @@ class VoicesImport:
         return plan
 
     def _heard(self, day: str, time: str) -> datetime | None:
-        heard = moment(day, time)
+        heard = moment(day, time, twenty_four=self._twenty_four)
         intake.clean_moment(heard, self._now)
         return heard
 
@@ -172,6 +176,7 @@ class VoicesImport:
         day, time = row.text("day"), row.text("time")
         heard = row.read(_date_column(day, time), None, self._heard, day, time)
         found = row.read("community", None, self._whereabouts.find, *map(row.text, ("community", "where", "door")))
+        row.read("phone", None, refuse_identity_number, row.text("phone"))
         nth = self._nth(row)
         if row.faults or found is None:
             return ""

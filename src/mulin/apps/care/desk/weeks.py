@@ -23,11 +23,12 @@ from mulin.apps.care.desk.overview import PURPOSE
 from mulin.apps.care.models import Visit
 from mulin.apps.care.queries import pairs, week
 from mulin.apps.care.rules.codes import NEEDS, OUTCOMES
+from mulin.core import typed
 from mulin.core.access.actions.looks import look
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.records.days import ZONE, local_day
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, need
 from mulin.core.submit import press, status
 
 ROWS, ON_PAPER = 50, 200
@@ -161,11 +162,10 @@ def _slip(row: Visit, data: QueryDict) -> Slip | None:
     if not outcome:
         return None
     day = local_day(row.starts_at)
+    written = [data.get(f"{what}-{name}", "") for what in ("began", "ended")]
+    need(all(text.strip() for text in written), _("%(name)s：请写几点到、几点走。") % {"name": row.pair.person.name})
     try:
-        began, ended = (
-            datetime.combine(day, datetime.strptime(data.get(f"{what}-{name}", ""), "%H:%M").time(), ZONE)  # noqa: DTZ007
-            for what in ("began", "ended")
-        )
-    except ValueError:
-        raise Refusal(_("%(name)s：请写几点到、几点走。") % {"name": row.pair.person.name}) from None
+        began, ended = (datetime.combine(day, typed.clock(text), ZONE) for text in written)
+    except Refusal as refusal:
+        raise Refusal(_("%(line)s：%(why)s") % {"line": row.pair.person.name, "why": refusal}) from refusal
     return Slip(row, began, ended, outcome, signed=f"signed-{name}" in data)

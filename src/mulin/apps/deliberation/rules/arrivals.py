@@ -7,14 +7,22 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, time, timedelta
 
+from mulin.core import typed
 from mulin.core.meetings.rules.pasting import name_and_door
 from mulin.core.places import address
 
+LONGEST_LINE = 200
 _WIDE = str.maketrans("０１２３４５６７８９：", "0123456789:")
-_CLOCK = re.compile(
-    r"(?:[上中下]午|[早晚]上|傍晚)?(?<!\d)(?P<hour>[01]?\d|2[0-3])"
-    r"(?:[:点](?P<minute>[0-5]\d)(?::[0-5]\d|分)?|点(?P<half>半)?)(?!\d)"
-    r" ?(?:(?P<left>走|离开|离场|签退)|签到|[来到至])?[-–—~～ ]*"
+_SPOKEN = "[零一二两三四五六七八九十]{1,3}"
+_GONE = "走了|走|离开|离场|退场|早退|签退"
+_DAY = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
+_TIME = re.compile(  # finds what may be a time, and the words about it; `typed` reads it
+    rf"(?P<leaves>(?<!\S)(?:{_GONE}):?(?=\S))?(?P<clock>(?:{typed.HALF})?"
+    r"(?:(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"
+    rf"|(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_SPOKEN})[点时](?:半|[13一三]刻|(?:\d{{1,2}}|{_SPOKEN})分?|钟|整)?"
+    r"|(?<=\d{3} )(?:\d{1,2}\.|[012]\d)\d\d(?![-/幢栋室号]))"  # 18.55 and 1855, only behind a whole door
+    rf"(?: ?[ap]m)?)(?!\d) ?(?:(?P<left>{_GONE})(?!:?\d)|签到|[来到至])?[-–—~～ ]*",
+    re.IGNORECASE,
 )
 _DIGIT = re.compile(r"\d")
 _APART = re.compile(r"[\s,，、;；]+")
@@ -47,6 +55,25 @@ def _who_and_door(words: str) -> tuple[str, str]:
     return " ".join(names), " ".join(part for part in parts if part not in names)
 
 
+def _take_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
+    """The line without its times, and each of them with whether it is said to be when she left."""
+    times = []
+
+    def take(found: re.Match[str]) -> str:
+        read = typed.parse_clock(found["clock"].lower())
+        if read is None:
+            return found[0]
+        times.append((read.time.replace(second=0), bool(found["leaves"] or found["left"])))
+        return " "
+
+    return _TIME.sub(take, _DAY.sub(" ", line)), times
+
+
+def _is_readable(door: str, times: list[tuple[time, bool]]) -> bool:
+    """Whether all of a line was understood: no time is left over, neither beside the others nor in the door."""
+    return len(times) <= 2 and not re.search(r"[:点时]\d|\d[:点时]", door)
+
+
 def read(sheet: str) -> Iterator[Arrival]:
     r"""Every line that says something. Without a time of its own a line has that of the one above.
 
@@ -54,16 +81,18 @@ def read(sheet: str) -> Iterator[Arrival]:
     [('王桂芳', '3-201', datetime.time(18, 55)), ('李志强', '3幢202', datetime.time(18, 55))]
     """
     above: time | None = None
-    for typed in sheet.splitlines():
-        line = typed.translate(_WIDE)
-        who, door = _who_and_door(_CLOCK.sub(" ", line))
+    for line in filter(None, map(str.strip, sheet.splitlines())):
+        words, times = _take_times(" ".join(line.translate(_WIDE).split())[:LONGEST_LINE])
+        who, door = _who_and_door(words)
         if not who:
             continue
-        found = list(_CLOCK.finditer(line))
-        clocks = [time(int(one["hour"]), 30 if one["half"] else int(one["minute"] or 0)) for one in found]
-        if clocks and not found[0]["left"]:
-            above = clocks.pop(0)
-        yield Arrival(typed.strip(), who, door, above, clocks[0] if clocks else None)
+        if len(line) > LONGEST_LINE or not _is_readable(door, times):
+            yield Arrival(line, line[:LONGEST_LINE])  # which is nobody's name, so the line goes back
+            continue
+        came = next((at for at, left in times if not left), None)
+        went = next((at for at, left in times if left), times[1][0] if times[1:] else None)
+        above = above if came is None else came
+        yield Arrival(line, who, door, above, went)
 
 
 def on(begins: datetime, at: time) -> datetime:

@@ -22,12 +22,13 @@ from datetime import date
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.rules.blocks import Block, Count, Facts, Heading, Paragraph, Picture, Points, Quote
+from mulin.core import typed
 from mulin.core.refusals import Refusal
 
 MARKED = re.compile(r"【\s*([^【】]{1,12}?)\s*】\s*(.*)")
 POINT = re.compile(r"(?:[·•●]|[-*]\s)\s*(.+)")
 PHOTO = re.compile(r"照片\s*(\d{1,3})")
-DAY = re.compile(r"(\d{4})\s*[-年./]\s*(\d{1,2})\s*[-月./]\s*(\d{1,2})\s*日?")
+DAY = re.compile(r"\d{4}\s*[-年./]\s*\d{1,2}\s*[-月./]\s*\d{1,2}日?")  # finds one; `typed` reads it
 HEADING, QUOTE, FIGURE, SAID_BY = "小标题", "引语", "数字", "——"
 FIRST_YEAR, LAST_YEAR = 2000, 2100
 SHORT = 80  # characters behind a mark of one's own; what is longer is a paragraph that begins so
@@ -44,8 +45,8 @@ class Known:
 
 def _days(text: str) -> list[date]:
     try:
-        return [date(int(year), int(month), int(day)) for year, month, day in DAY.findall(text)]
-    except ValueError:
+        return [typed.day(written) for written in DAY.findall(text)]
+    except Refusal:
         return []
 
 

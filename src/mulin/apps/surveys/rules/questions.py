@@ -27,9 +27,6 @@ LARGEST = 1_000_000
 TYPO = 6  # signs that may differ in a correction of wording; more would be another question
 AGES = ((0, 17), (18, 34), (35, 59), (60, 74), (75, 120))
 MOST_DIGITS = 20  # typed in one go; longer ones are no ticks
-ABOUT = re.compile(
-    r"(?<![〇零一二两三四五六七八九])[一二两三四五六七八九]{2}(?![〇零一二两三四五六七八九])"
-)  # 七八, 五六十
 
 Values = dict[str, list[int]]
 
@@ -163,7 +160,7 @@ def whole(text: str) -> int | None:
         number = typed.whole(text)
     except Refusal:
         return None
-    return None if number < 0 or ABOUT.search(text) else number
+    return None if number < 0 else number
 
 
 def _cut(typed: str, top: int) -> list[list[str]]:

@@ -6,7 +6,7 @@ import re
 
 _RUNNING = r"^\s*(?:\d+[.．、)）\s]\s*(?=[^\d\s幢栋号-])|[(（]\d+[)）]|[①-⑳])"
 _OTHER_COLUMNS = re.compile(rf"{_RUNNING}|\d[\d*]{{9,}}[\dXx]|\d+岁|(?<=\s)[男女](?=\s|$)")
-_SPACED_NAME = re.compile(r"^([一-鿿]) ([一-鿿])(?= |$)")
+_SPACED_NAME = re.compile(r"^([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?= |$)")
 
 
 def name_and_door(line: str) -> str:
@@ -15,4 +15,4 @@ def name_and_door(line: str) -> str:
     >>> [name_and_door(line) for line in ("1. 王桂芳 女 3-201 13800001234", "2 王　芳 3幢202", "3 幢 201 王桂芳")]
     ['王桂芳 3-201', '王芳 3幢202', '3 幢 201 王桂芳']
     """
-    return _SPACED_NAME.sub(r"\1\2", " ".join(_OTHER_COLUMNS.sub(" ", line).split()))
+    return _SPACED_NAME.sub(r"\1\2\3", " ".join(_OTHER_COLUMNS.sub(" ", line).split()))

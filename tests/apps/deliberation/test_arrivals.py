@@ -1,0 +1,48 @@
+"""Times on a sign-in sheet are read as everywhere else, and settled by the hour of the meeting."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+import pytest
+
+from mulin.apps.deliberation.rules.arrivals import on, read
+from mulin.core.typed import ZONE
+
+BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
+
+
+@pytest.mark.parametrize(
+    ("written", "came", "went"),
+    [
+        *(
+            (text, "19:05", "")
+            for text in ("7点5分", "七点零五", "19时05分", "19.05", "1905", "7:05 PM", "2026.11.3 19:05")
+        ),
+        ("六点三刻到", "18:45", ""),
+        ("晚七点半", "19:30", ""),
+        ("8点一刻早退", "", "20:15"),
+        ("离场：20:15", "", "20:15"),
+        ("20:15走 19:05来", "19:05", "20:15"),
+        ("19:05 离开20:15", "19:05", "20:15"),
+    ],
+)
+def test_the_times_of_a_line(written: str, came: str, went: str) -> None:
+    [line] = read(f"李 志 强 5-702 {written}")
+    assert (line.who, line.door) == ("李志强", "5-702")
+    assert [f"{on(BEGINS, at):%H:%M}" if at else "" for at in (line.came, line.went)] == [came, went]
+
+
+@pytest.mark.parametrize(
+    ("written", "who", "door"), [("李志强 5-2 1201", "李志强", "5-2 1201"), ("王三时 5-702", "王三时", "5-702")]
+)
+def test_a_door_or_a_name_is_not_taken_for_a_time(written: str, who: str, door: str) -> None:
+    [line] = read(written)
+    assert (line.who, line.door, line.came) == (who, door, None)
+
+
+@pytest.mark.parametrize("written", ["19:65", "19:05 19:30 20:15", "7点70", "很晚" * 200])
+def test_a_line_with_a_time_that_cannot_be_read_names_nobody(written: str) -> None:
+    [line] = read(f"李志强 5-702 {written}")
+    assert not line.is_one_name
+    assert line.typed.endswith(written)
