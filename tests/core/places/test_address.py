@@ -1,6 +1,6 @@
 import pytest
 
-from mulin.core.places.address import Address, number, parse
+from mulin.core.places.address import Address, leading, number, parse
 
 
 @pytest.mark.parametrize(
@@ -75,3 +75,62 @@ def test_numbers():
         "123",
         "205",
     ]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        *(
+            "3组1、2号",
+            "3组53、4号",
+            "3组1，2号",
+            "3组一、二号",
+            "3组1、二号",
+            "3组一二号",
+            "3组1号、2号",
+            "3组1和2号",
+            "3组1/2号",
+        ),
+        *(
+            "3组1 2号",
+            "3组1~2号",
+            "3组1.2号",
+            "3组51号附1号",
+            "3组51号之一",
+            "1、2组",
+            "1/2组",
+            "3和4幢",
+            "3-4幢",
+            "3 4幢",
+            "3幢1/2号",
+        ),
+        *("3幢201、202", "3幢201-202", "3-201/202", "3-201 202", "3-201室202室", "3幢201(2)", "3,201", "3幢二三十号"),
+        *("3幢东单元201", "3幢-1层101", "3幢负一层101", "3幢地下室1", "3幢201对面202", "3幢4幢201", "3-2-5-2"),
+    ],
+)
+def test_two_numbers_never_become_one_door(text):
+    assert parse(text) is None
+
+
+@pytest.mark.parametrize(
+    ("text", "read"),
+    [
+        ("三 二零一", Address("3", "201")),
+        ("3 2 201", Address("3", "201", "2")),
+        ("3幢2/201", Address("3", "201", "2")),
+        ("3幢2单201", Address("3", "201", "2")),
+        ("3幢2单元（201）", Address("3", "201", "2")),
+        ("3幢二零幺", Address("3", "201")),
+        ("5社7号", Address("5", "7")),
+        ("3组52-1号", Address("3", "52-1")),
+        ("3幢2单元", Address("3")),
+        ("1号院3幢201", Address("3", "201", compound="1号院")),
+        ("二组团3幢201", Address("3", "201", compound="二组团")),
+    ],
+)
+def test_every_number_keeps_its_part(text, read):
+    assert parse(text) == read
+
+
+def test_a_note_does_not_begin_with_half_of_two_doors():
+    assert [leading(text) for text in ("3组1、2号 漏水", "3组12号、水管漏")] == ["", "3组12号"]

@@ -166,8 +166,8 @@ def door_name(building: str, unit: str, number: str) -> str:
     >>> door_name("3幢", "2", "201"), door_name("6组", "", "1")
     ('3幢2单元201', '6组1号')
     """
-    if building.endswith(("组", "队")):
-        return f"{building}{number}号"
+    if not address.has_entrances(building):
+        return f"{building}{f'{unit}-' if unit else ''}{number}号"
     return f"{building}{f'{unit}单元' if unit else ''}{number}"
 
 

@@ -4,31 +4,46 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
+
+from django.utils.translation import gettext as _
 
 from mulin.core.places.normal import name_key
 from mulin.core.typed import arabic, plain
 
 LONGEST = 120  # characters of a written door, the names of community and compound before it
-_BETWEEN = re.compile(r"(?<=\d)(?:[\s.·]+|\s*[~/]\s*)(?=\d)")  # 3 201, 3.201, 3/201
-_BESIDE = re.compile(r"[()\[\]【】,，、;]")
+_SPOKEN = "零〇幺一二三四五六七八九十百两"
+# Nothing between two numbers is dropped. A blank, dot or slash (3 201, 3/201) becomes ~, which the grammar takes only
+# where one door is meant; a comma or bracket there (1、2号) makes two doors.
+_LOOSE = re.compile(rf"(?<=\d)[ .·•‧∙⋅・᛫◦●~/]+(?=\d)|(?<=[{_SPOKEN}])[ .·•‧∙⋅・᛫◦●~/]+(?=[{_SPOKEN}])")
+_BESIDE = re.compile(r"[()\[\]【】,、;]")
+_TWO_NUMBERS = re.compile(rf"[\d{_SPOKEN}][ .·]*[()\[\]【】,、;][ .·()\[\]【】,、;]*[\d{_SPOKEN}]")
+_NO_COMPOUND = re.compile(  # what stands before the building is itself a door, or the first of several
+    rf"[\d{_SPOKEN}](?:[幢栋棟室]|号楼|单元|[组队社][\d{_SPOKEN}]+(?:号|$)|号?[和与及或至到附之、/+&]$)"
+)
+_ROUGHLY = re.compile("[一二两三四五六七八九]{2}")  # 一二号 are two doors
 _WORDS = (  # as the English pages say it, without blanks
     (re.compile(r"(?:building|bldg|block|group|team)-?(?=\d)"), "第"),
     (re.compile(r"-?(?:entrance|unit|room|flat)-?(?=\d)"), "-"),
 )
 _ANY_PLACE = re.compile("小区|社区|居委会|村委会|村|街道|community|village|estate")
-_NUMBER = r"(?:\d{1,5}[a-z]?|[a-z]\d{0,4}|[零〇一二三四五六七八九十百两]+)"
-_BUILDING = r"(?:号楼|幢|栋|棟|座|村民小组|村民组|小组|组|队|排|楼|#楼|#|号)"
+_NUMBER = r"(?:\d{1,5}[a-z]?|[a-z]\d{0,4}|[零〇幺一二三四五六七八九十百两]+)"
+_BUILDING = r"(?:号楼|幢|栋|棟|座|村民小组|村民组|小组|组|队|社(?!区)|排|楼|#楼|#|号)"
+_COMPOUND = r"(?P<compound>(?:.*?[^0-9a-z~-])??)(?:(?<=[^0-9a-z~-])-)?"
 _DOOR = re.compile(
-    rf"(?P<compound>(?:.*?[^0-9a-z-])??)(?:(?<=[^0-9a-z-])-)?第?(?P<building>{_NUMBER})(?:{_BUILDING}-?|-)"
-    rf"(?:第?(?P<unit>{_NUMBER})(?:单元-?|门|梯|-))?"
+    rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?:(?P<what>{_BUILDING})-?|[-~])"
+    rf"(?:第?(?P<unit>{_NUMBER})(?P<mark>单元?-?|门|梯|[-~]))?"
     rf"第?(?P<door>{_NUMBER})(?:室|号|户|房间?)?"
 )
-_WHOLE = re.compile(
-    rf"(?P<compound>(?:.*?[^0-9a-z-])??)(?:(?<=[^0-9a-z-])-)?第?(?P<building>{_NUMBER})(?:{_BUILDING})?"
+_WHOLE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?:{_BUILDING})?")
+_FLOOR = re.compile(
+    rf"(?:(?<=[幢栋棟座元])|(?<=号楼))(?P<dash>-)?第?(?P<floor>{_NUMBER})[楼层](?:-?(?P<door>{_NUMBER})|$)"
 )
-_FLOOR = re.compile(rf"(?:(?<=[幢栋棟座元])|(?<=号楼))-?第?(?P<floor>{_NUMBER})[楼层](?:-?(?P<door>{_NUMBER})|$)")
+_ENTRANCE_ALONE = re.compile(
+    rf"(?:(?<=[幢栋棟座])|(?<=号楼))第?{_NUMBER}(?:单元|门)$"
+)  # names no door, so the building
+_IN_VILLAGE = ("组", "队", "社")
 _REGISTERED = re.compile(
     r"(?P<building>\d{1,5}[A-Za-z]?)(?P<what>幢|栋|号楼|组|队)(?:(?P<unit>\w{1,5})单元)?(?:(?P<door>[0-9A-Za-z-]+)[号室]?)?"
 )
@@ -60,7 +75,7 @@ def number(text: str) -> str:
     >>> [number(text) for text in ("十二", "二〇一", "一百零三", "0201", "3a")]
     ['12', '201', '103', '201', '3A']
     """
-    return arabic(text).lstrip("0").upper() or "0"
+    return arabic(text.replace("幺", "一")).lstrip("0").upper() or "0"
 
 
 @lru_cache(maxsize=4096)  # a roll repeats each door for everybody behind it, and in every compound
@@ -80,23 +95,88 @@ def parse(text: str) -> Address | None:
     """
     if len(text) > LONGEST:
         return None
-    written = name_key(_BESIDE.sub("", _BETWEEN.sub("-", plain(text))))
+    written = _ENTRANCE_ALONE.sub("", _without_floor(_spelled(text)))
+    found = _DOOR.fullmatch(written) or _WHOLE.fullmatch(written)
+    if found is None or _NO_COMPOUND.search(found["compound"]):
+        return None
+    parts = {name: part or "" for name, part in found.groupdict().items()}
+    if parts.get("what") == "号" and written.endswith("号") and not parts["unit"]:
+        return None  # 1号、2号
+    building, unit, door = (parts.get(name, "") for name in ("building", "unit", "door"))
+    if not all(number(part).isascii() and not _ROUGHLY.fullmatch(part) for part in (building, unit, door)):
+        return None
+    read = Address(number(building), door and number(door), unit and number(unit), parts["compound"].removesuffix("第"))
+    printed = "building" in text.lower()  # the English pages join whatever numbers are registered with dashes
+    return _with_unit(read, parts["mark"], parts["what"]) if unit and not printed else read
+
+
+def _spelled(text: str) -> str:
+    """The text in the form that the grammar reads; empty when it lists several numbers."""
+    written = plain(text)
+    if _TWO_NUMBERS.search(written):
+        return ""
+    written = name_key(_BESIDE.sub("", _LOOSE.sub("~", written)))
     for words, sign in _WORDS:
         written = words.sub(sign, written)
-    if floor := _FLOOR.search(written):
-        if floor["door"] and number(floor["door"])[:-2] != number(floor["floor"]):
-            return None  # 3幢2楼1号 is 201 in some houses, and 1 in others
-        written = written[: floor.start()] + (floor["door"] or "") + written[floor.end() :]
-    found = _DOOR.fullmatch(written) or _WHOLE.fullmatch(written)
-    if found is None:
-        return None
-    parts = found.groupdict()
-    return Address(
-        building=number(parts["building"]),
-        door=number(parts["door"]) if parts.get("door") else "",
-        unit=number(parts["unit"]) if parts.get("unit") else "",
-        compound=parts["compound"].removesuffix("第"),
+    return written
+
+
+def _without_floor(written: str) -> str:
+    """Without a floor that the number of the door repeats; empty when the floor says something else."""
+    floor = _FLOOR.search(written)
+    if floor is None:
+        return written
+    if floor["door"] and number(floor["door"])[:-2] != number(floor["floor"]):
+        return ""  # 3幢2楼1号 is 201 in some houses, and 1 in others
+    if floor["dash"] and number(floor["floor"]) == "1":
+        return ""  # -1层 is the basement
+    return written[: floor.start()] + (floor["door"] or "") + written[floor.end() :]
+
+
+def _with_unit(read: Address, mark: str, what: str) -> Address | None:
+    """What a number between building and door is, where no word says that it is an entrance."""
+    if mark not in {"-", "~"}:
+        return read
+    if what.endswith(_IN_VILLAGE):  # a village has no entrances: 12-1号 is the house built beside number 12
+        return replace(read, door=read.code, unit="") if mark == "-" else None
+    two_doors = len(read.unit) > 2 or (mark == "~" and what and len(read.door) < 3)  # 201-202, 3幢1/2号
+    return None if two_doors else read
+
+
+def has_entrances(building: str) -> bool:
+    """Whether 2-1 in a building of that name is door 1 of an entrance; in a village it is a house of its own."""
+    return not building.endswith(("组", "队"))
+
+
+def is_plain(text: str, *, dictated: bool = False) -> bool:
+    """Whether a door is read as exactly the figures that were typed, so that there is nothing to show.
+
+    With `dictated`, numbers said digit by digit and a floor that the number repeats are plain too.
+
+    >>> [is_plain(text) for text in ("3栋2单元201室", "六组1号", "三幢二零一", "3幢2单元")]
+    [True, True, False, False]
+    >>> [is_plain(text, dictated=True) for text in ("三幢二零一", "3幢2楼201", "三幢二百一", "3幢2单元")]
+    [True, True, False, False]
+    """
+    read = parse(text)
+    if read is None or read.compound.endswith("楼"):  # 敬老楼202 is a door, but only the places know that
+        return True
+    written = _spelled(text).removeprefix(read.compound)
+    if dictated and read.door and "百" not in written:
+        return True
+    typed = re.findall(r"\d+|[一二三四五六七八九十]+(?=[组队社幢栋单]|号楼)", written)
+    return list(map(number, typed)) == re.findall(r"\d+", f"{read.building}-{read.code}")
+
+
+def said(read: Address) -> str:
+    """The parts of a door in words, for somebody to check."""
+    parts = (
+        read.compound,
+        _("%(n)s 幢（组）") % {"n": read.building},
+        read.unit and _("%(n)s 单元") % {"n": read.unit},
+        _("%(n)s 号") % {"n": read.door} if read.door else _("（没有门号）"),
     )
+    return " ".join(part for part in parts if part)
 
 
 def joined(*columns: str) -> str:
@@ -131,8 +211,10 @@ def leading(text: str) -> str:
     >>> leading("三楼的灯不亮"), leading("")
     ('', '')
     """
-    first = re.split(r"[\s,，、。;；:：]", text.lstrip(), maxsplit=1)[0][:30]
-    openings = (first[:end] for end in range(len(first), 2, -1) if "." not in first[:end])  # 3.5米 is no door
+    note = text.lstrip()[:LONGEST]
+    first = re.split(r"[\s,，、。;；:：]", note, maxsplit=1)[0][:30]
+    ends = (end for end in range(len(first), 2, -1) if not re.match(r"\d|[-/、]\d+[号室]", note[end:]))  # 3组1、2号
+    openings = (first[:end] for end in ends if "." not in first[:end])  # 3.5米 is no door
     return next((one for one in openings if (found := parse(one)) and found.door), "")
 
 

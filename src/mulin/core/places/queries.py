@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from dataclasses import replace
 from functools import lru_cache
 from itertools import pairwise
 from typing import NamedTuple
@@ -200,7 +201,7 @@ def with_code(written: address.Address) -> Q:
 def doors(building: Place, written: address.Address) -> list[Place]:
     """Doors that the writing may mean: the exact code, else the one without (or with any) unit."""
     found = list(Place.objects.filter(with_code(written), parent=building, kind=Kind.DOOR).order_by("path"))
-    return [row for row in found if row.code == written.code] or found
+    return [row for row in found if row.code == written.code] or (found if address.has_entrances(building.name) else [])
 
 
 def _called(within: str, text: str) -> Place | None:
@@ -254,11 +255,19 @@ def by_address(within: str, text: str) -> Place | None:
     return found[0] if len(found) == 1 else None
 
 
+def unknown_compound(written: address.Address) -> str:
+    """Why a door is not understood although a building has its number."""
+    said = _("看不懂门牌：%(n)s 幢（组）是有的，但不在“%(where)s”。请核对，或者去掉前面这几个字。")
+    return said % {"n": written.building, "where": written.compound[-20:]}
+
+
 def read_address(within: str, text: str) -> tuple[Place, address.Address]:
     """The building that was written and the parts of the writing; what is wrong is said in words."""
     houses, written = _houses(within, text)
     if written is None:
         raise Refusal(_("看不懂这个门牌。请像 3-201 这样写：3 幢 201 室。"))
+    if not houses and written.compound and buildings(within, replace(written, compound="")):
+        raise Refusal(unknown_compound(written))
     if not houses:
         raise Refusal(_("这里没有 %(building)s 幢（组），请核对门牌。") % {"building": written.building})
     if len(houses) > 1:

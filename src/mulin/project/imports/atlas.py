@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from dataclasses import dataclass
 from sys import intern
@@ -11,9 +12,11 @@ from django.utils.translation import gettext as _
 from mulin.core.places import address
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normal import name_key
-from mulin.core.places.queries import COMMUNITIES, community_path, prefixes
+from mulin.core.places.queries import COMMUNITIES, community_path, prefixes, unknown_compound
 from mulin.core.typed import plain
 from mulin.project.imports.plan import Wrong
+
+_COMMITTEE = re.compile(r"(?:[居村]民委员会|[居村]委会?|党群服务中心|工作站)$")
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,13 +72,19 @@ class Atlas:
         return path.rstrip("/").rpartition("/")[0] + "/"
 
     def called(self, text: str, kinds: tuple[str, ...] = ()) -> Place | None:
-        """The place of that code, path or name; None when there is none or several."""
+        """The place of that code, path or name, or whose committee is so called; None when there is none or several."""
         key = name_key(text.strip("/") + "/") if "/" in text else name_key(text)
+        found = self._called(key, kinds)
+        if not found and (short := _COMMITTEE.sub("", key)) != key:
+            found = [place for place in self._called(short, tuple(COMMUNITIES)) if not kinds or place.kind in kinds]
+        return found[0] if len(found) == 1 else None
+
+    def _called(self, key: str, kinds: tuple[str, ...]) -> list[Place]:
         for ending in ("", "社区", "村", "街道"):  # 桂花新村 is 桂花新村社区, also where a compound bears that name
             found = [place for place in self._named.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
             if found:
-                return found[0] if len(found) == 1 else None
-        return None
+                return found
+        return []
 
     def community(self, text: str, field: str) -> Place:
         """The community or village that is meant.
@@ -112,6 +121,8 @@ class Atlas:
         houses, written = self._meant(community, text)
         if written is None:
             raise Wrong(field, _("看不懂门牌“%(text)s”。请像 3-201 这样写。") % {"text": text[:40]})
+        if not houses and (community.path, written.building) in self._buildings:
+            raise Wrong(field, unknown_compound(written))
         if not houses:
             raise Wrong(field, _("%(place)s没有 %(n)s 幢（组）。") % {"place": community.title, "n": written.building})
         if len(houses) > 1:
@@ -122,7 +133,7 @@ class Atlas:
         exact = self._doors.get((house.path, written.code))
         if exact:
             return Home(exact)
-        near = self._numbers.get((house.path, written.door), [])
+        near = self._numbers.get((house.path, written.door), []) if address.has_entrances(house.name) else []
         if written.unit:
             near = [door for door in near if door.code == written.door and len(self._entrances[door.path]) < 2]
         if len(near) > 1:

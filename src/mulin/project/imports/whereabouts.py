@@ -17,7 +17,6 @@ from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.plan import Wrong
 
 SHORTEST = 3  # characters of a name that is one without 社区 behind it
-_OFFICE = re.compile(r"(?:居民委员会|村民委员会|居委会|村委会|党群服务中心|工作站)$")
 
 
 class Whereabouts:
@@ -64,7 +63,7 @@ class Whereabouts:
         """
         if self._whole and self._atlas.called(named, (Kind.STREET,)):
             return self._whole
-        short = _OFFICE.sub("", named.rpartition(self._street)[2] or named) if self._street else named
+        short = (named.rpartition(self._street)[2] or named) if self._street else named
         found = self._atlas.called(named, tuple(COMMUNITIES)) or self._atlas.called(short, tuple(COMMUNITIES))
         return found or self._atlas.community(named, "community")
 
