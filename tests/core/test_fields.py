@@ -7,8 +7,7 @@ from datetime import date, time
 import pytest
 from django import forms
 
-from mulin.core.fields import ClockField, DayField, MomentField, WholeField, YearField
-from mulin.core.people.forms import PhoneField
+from mulin.core.fields import ClockField, DayField, MomentField, PhoneField, WholeField, YearField
 from mulin.core.typed import moment
 
 

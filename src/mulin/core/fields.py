@@ -1,4 +1,4 @@
-"""Form fields for days, times and numbers, which take what `core.typed` reads, and for the token of a form.
+"""Form fields for the values that `core.typed` reads, and for the token of a form.
 
 The browser's own calendars and wheels are used. What such a control would not show, because it is no day or number, is
 shown in a plain text box, beside the sentence that says what is wrong.
@@ -6,15 +6,27 @@ shown in a plain text box, beside the sentence that says what is wrong.
 
 from __future__ import annotations
 
+import re
 import uuid
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from datetime import datetime, time
 from typing import Any
 
 from django import forms
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.core import costs, typed
+from mulin.core.readback import ReadbackField
 from mulin.core.refusals import Refusal
+from mulin.core.typed import phones
+
+DAWN = time(5)  # a wheel with AM and PM makes it easy to choose an earlier hour by mistake
+_PLAIN_FIGURE = r"[\d,]+(?:\.\d{1,2})? ?"
+_PLAIN_SUM = re.compile(rf"¥? ?{_PLAIN_FIGURE}(?:元|块|yuan)?")
+_PLAIN_AREA = re.compile(rf"{_PLAIN_FIGURE}(?:平方米|平米|平方|平|m2|亩)?")
+_PLAIN_CLOCK = re.compile(r"(?:\d{4}-\d\d?-\d\d?[t ])?\d\d?:\d\d(?::\d\d)?")
 
 
 @contextmanager
@@ -105,14 +117,41 @@ class DayField(Dated, forms.DateField):
     read = staticmethod(typed.day)
 
 
-class MomentField(Dated, forms.DateTimeField):
+class _Timed(_Typed, ReadbackField):
+    """A field with a time of the day. It reads back a time in words, and a new time in the small hours."""
+
+    def clean(self, value: Any) -> Any:
+        """The value, once its reading has been shown."""
+        read = super().clean(value)
+        self.read_back(value, read)
+        return read
+
+    def describe(self, text: str, value: time | datetime) -> str:
+        """The time on a 24-hour clock."""
+        at, day = (value.time(), f"{value:%Y-%m-%d} ") if isinstance(value, datetime) else (value, "")
+        if self.doubts_the_night and time() < at < DAWN and self.bound and self.has_changed(self.bound.initial, text):
+            return day + _("凌晨 %(time)s（不是下午）") % {"time": f"{at:%H:%M}"}
+        return "" if at == time() or _PLAIN_CLOCK.fullmatch(typed.plain_value(text)) else f"{day}{at:%H:%M}"
+
+    @property
+    def doubts_the_night(self) -> bool:
+        """Whether the small hours are unlikely here."""
+        return True
+
+
+class MomentField(Dated, _Timed, forms.DateTimeField):
     """A day and a time."""
 
     widget = MomentInput
     read = staticmethod(typed.moment)
 
+    @property
+    def doubts_the_night(self) -> bool:
+        """Anything may have happened at night, but little is planned for it."""
+        return self.planned
 
-class ClockField(_Typed, forms.TimeField):
+
+class ClockField(_Timed, forms.TimeField):
     """A time of the day."""
 
     widget = ClockInput
@@ -132,23 +171,92 @@ class YearField(WholeField):
     read = staticmethod(typed.year)
 
 
-class AmountField(forms.Field):
-    """Yuan as people write them (8,000元, 1.2万), as fen. An initial value is fen too."""
+class ReadField(ReadbackField, forms.CharField):
+    """A line of text that `read` turns into a value; its refusal becomes the field's error."""
+
+    def __init__(self, *, max_length: int = typed.LONGEST, empty: Any = None, **kwargs: Any) -> None:
+        super().__init__(max_length=max_length, **kwargs)
+        self.empty = empty
+
+    def read(self, text: str) -> Any:
+        """The value of a text that is not empty."""
+        raise NotImplementedError
+
+    def clean(self, value: Any) -> Any:
+        """The value, once its reading has been shown; `empty` when nothing was typed."""
+        text = super().clean(value)
+        if not text:
+            return self.empty
+        with validating():
+            read = self.read(text)
+        self.read_back(text, read)
+        return read
+
+
+class _Hundredths(ReadField):
+    """A quantity. An initial value is in hundredths too."""
 
     def widget_attrs(self, widget: forms.Widget) -> dict[str, Any]:
-        """Ask a phone for its keys with figures."""
-        return {**super().widget_attrs(widget), "inputmode": "decimal", "autocomplete": "off"}
-
-    def to_python(self, value: Any) -> int | None:
-        """Fen; the sentence of the refusal becomes the field's error."""
-        if value is None or not str(value).strip():
-            return None
-        with validating():
-            return costs.amount(str(value))
+        """Keep the browser from offering what was typed into another form."""
+        return {**super().widget_attrs(widget), "autocomplete": "off"}
 
     def prepare_value(self, value: Any) -> Any:
         """What was typed stays as it was typed."""
         return costs.figure(value) if isinstance(value, int) else value
+
+
+class AmountField(_Hundredths):
+    """Yuan as people write them (8,000元, 1.2万), as fen; more than nought unless `allow_zero`."""
+
+    def __init__(self, *, allow_zero: bool = False, **kwargs: Any) -> None:
+        super().__init__(widget=forms.TextInput(attrs={"inputmode": "decimal"}), **kwargs)
+        self.allow_zero = allow_zero
+
+    def read(self, text: str) -> int:
+        """Fen."""
+        return 0 if self.allow_zero and not typed.read_sum(text).hundredths else costs.amount(text)
+
+    def describe(self, text: str, value: int) -> str:
+        """The sum in figures, unless it was typed so."""
+        return "" if _PLAIN_SUM.fullmatch(typed.plain_value(text)) else costs.said(value)
+
+
+class AreaField(_Hundredths):
+    """An area, as hundredths of a square metre. A bare figure is in `unit`; without one, the text must name it."""
+
+    def __init__(self, *, unit: str = "平方米", required: bool = False, empty: int | None = 0, **kwargs: Any) -> None:
+        box = forms.TextInput(attrs={"inputmode": "decimal"} if unit else {})
+        super().__init__(required=required, empty=empty, widget=box, **kwargs)
+        self.unit = unit
+
+    def read(self, text: str) -> int:
+        """Hundredths of a square metre."""
+        try:
+            return typed.read_area(text, self.unit).hundredths
+        except Refusal as refusal:
+            if self.unit:
+                raise Refusal(_("请只写平方米数，像 12000.5 这样。")) from refusal
+            raise
+
+    def describe(self, text: str, value: int) -> str:
+        """Square metres, unless a plain figure and its unit were typed."""
+        plain = _PLAIN_AREA.fullmatch(typed.plain_value(text))
+        return "" if plain else _("%(n)s 平方米") % {"n": costs.figure(value)}
+
+
+class PhoneField(ReadField):
+    """A telephone number, as it is stored; `autocomplete` is "tel" where it is the visitor's own."""
+
+    def __init__(self, *, required: bool = False, autocomplete: str = "off", **kwargs: Any) -> None:
+        box = forms.TextInput(attrs={"inputmode": "tel", "autocomplete": autocomplete})
+        super().__init__(
+            required=required, max_length=40, empty="", **{"label": gettext_lazy("电话"), "widget": box, **kwargs}
+        )
+
+    def read(self, text: str) -> str:
+        """As it is stored. The number that the form was opened with stays, whatever it is."""
+        with validating("telephone"):
+            return phones.clean(text, stored=[self.bound.initial] if self.bound else [])
 
 
 class TokenField(forms.CharField):

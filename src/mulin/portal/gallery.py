@@ -27,11 +27,17 @@ class SampleForm(forms.Form):
     """One field of every kind; nothing of it is stored."""
 
     words = forms.CharField(
-        label=_("您想说的话"), help_text=_("照平时说话写就行。"), widget=forms.Textarea(attrs={"rows": 3})
+        label=_("您想说的话"),
+        max_length=2000,
+        help_text=_("照平时说话写就行。"),
+        widget=forms.Textarea(attrs={"rows": 3}),
     )
     door = forms.CharField(label=_("门牌"), help_text=_("写成 3-201"), max_length=20)
     phone = forms.CharField(
-        label=_("电话"), required=False, widget=forms.TextInput(attrs={"type": "tel", "autocomplete": "tel"})
+        label=_("电话"),
+        required=False,
+        max_length=40,
+        widget=forms.TextInput(attrs={"type": "tel", "autocomplete": "tel"}),
     )
     about = forms.ChoiceField(
         label=_("是哪方面的事"), choices=[("", _("请选一样")), ("repair", _("修修补补")), ("care", _("照应老人"))]
@@ -53,7 +59,7 @@ class SampleForm(forms.Form):
 class SampleFilter(forms.Form):
     """A filter bar."""
 
-    q = forms.CharField(label=_("找什么"), required=False)
+    q = forms.CharField(label=_("找什么"), required=False, max_length=200)
     state = forms.ChoiceField(
         label=_("到哪一步"), required=False, choices=[("", _("全部")), ("now", _("正在办")), ("late", _("晚了"))]
     )
@@ -62,8 +68,8 @@ class SampleFilter(forms.Form):
 class SampleLine(forms.Form):
     """The always-open line of the desk."""
 
-    line_door = forms.CharField(label=_("门牌"), required=False)
-    line_words = forms.CharField(label=_("说了什么"), required=False)
+    line_door = forms.CharField(label=_("门牌"), required=False, max_length=200)
+    line_words = forms.CharField(label=_("说了什么"), required=False, max_length=200)
 
 
 def _samples(request: Request) -> dict[str, Any]:

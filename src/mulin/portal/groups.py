@@ -20,6 +20,7 @@ from mulin.apps.voice.queries.matters import ROWS, Filters, matters, rows_of
 from mulin.core import gate
 from mulin.core.access.models import Login
 from mulin.core.exports import NOBODY
+from mulin.core.fields import PhoneField
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions, queries
 from mulin.core.groups.models import Group, Kind
@@ -41,9 +42,7 @@ class GroupForm(forms.Form):
 
     name = forms.CharField(label=gettext_lazy("名称"), max_length=actions.LONGEST_NAME)
     name_en = forms.CharField(label=gettext_lazy("英文名"), required=False, max_length=actions.LONGEST_ENGLISH)
-    phone = forms.CharField(
-        label=gettext_lazy("电话"), required=False, max_length=40, help_text=gettext_lazy("居民看得到，有事就打这个")
-    )
+    phone = PhoneField(help_text=gettext_lazy("居民看得到，有事就打这个"))
     hours = forms.CharField(
         label=gettext_lazy("接听时间"),
         required=False,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable
 from datetime import date
 from itertools import islice
@@ -10,13 +11,15 @@ from typing import Any
 from django import forms
 from django.db.models import QuerySet
 from django.utils import timezone
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import queries, wording
 from mulin.apps.collective.actions.members import account_number
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.apps.collective.rules import law, measures, rent
-from mulin.core.fields import AmountField, DayField, TokenField, WholeField, validating
+from mulin.core import costs, typed
+from mulin.core.fields import AmountField, AreaField, DayField, ReadField, TokenField, WholeField
 from mulin.core.groups.models import Kind as GroupKind
 from mulin.core.groups.queries import officers
 from mulin.core.meetings.rules.usual import SHIPPED
@@ -30,18 +33,43 @@ CHOOSE = ("", _("请选择"))
 DUES_OFFERED, PERIODS_OFFERED = 24, 8
 
 
-class Read(forms.CharField):
-    """A text that a function reads; its refusal becomes the field's error. Nothing typed gives None."""
+class RiseField(ReadField):
+    """How a rent rises: hundredths of a percent, and every how many years."""
 
-    def __init__(self, read: Callable[[str], Any], **kwargs: Any) -> None:
-        super().__init__(max_length=60, **kwargs)
-        self.read = read
+    def read(self, text: str) -> tuple[int, int]:
+        """Both."""
+        return measures.rise(text)
 
-    def clean(self, value: Any) -> Any:
-        """What it says."""
-        text = super().clean(value)
-        with validating():
-            return self.read(text) if text else None
+    def describe(self, text: str, value: tuple[int, int]) -> str:
+        """The rise in words, unless it was typed as the help shows it."""
+        rise, years = costs.figure(value[0]), value[1]
+        if not value[0] or typed.plain(text).replace(" ", "") in {f"每{years}年{rise}%", f"每年{rise}%"}:
+            return ""
+        return gettext("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": rise}
+
+
+class SharesField(ReadField):
+    """A stake, as hundredths of a share."""
+
+    def read(self, text: str) -> int:
+        """Hundredths of a share."""
+        return measures.stake(text)
+
+    def describe(self, text: str, value: int) -> str:
+        """The shares in figures, unless they were typed so."""
+        return "" if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", typed.plain(text)) else wording.shares(value)
+
+
+class Read(ReadField):
+    """A number that a function checks and that means what it says, so that nothing is read back."""
+
+    def __init__(self, check: Callable[[str], str], **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        self.check = check
+
+    def read(self, text: str) -> str:
+        """As it is stored."""
+        return self.check(text)
 
 
 class Bytes(forms.FileField):
@@ -127,7 +155,7 @@ class AssetForm(Once):
     name = forms.CharField(label=_("名称"), max_length=80, help_text=_("已有的资产，写了的项照新的改"))
     code = forms.CharField(label=_("资产编号"), max_length=40, required=False)
     kind = forms.ChoiceField(label=_("类别"), choices=[CHOOSE, *Asset.Kind.choices])
-    area = Read(measures.area, label=_("面积"), required=False, help_text=_("带上单位，像 3.5亩 或 120平方米"))
+    area = AreaField(label=_("面积"), unit="", empty=None, help_text=_("带上单位，像 3.5亩 或 120平方米"))
     fen = AmountField(label=_("账面价值"), required=False)
     where = forms.CharField(label=_("坐落"), max_length=80, required=False)
     keeper = forms.CharField(label=_("保管人"), max_length=40, required=False)
@@ -165,7 +193,7 @@ class TermsForm(OfAssets):
     ends_on = DayField(label=_("租到哪天"))
     yearly = AmountField(label=_("第一年的租金（元）"))
     months = forms.TypedChoiceField(label=_("多久交一次"), coerce=int, choices=Contract.MONTHS)
-    rise = Read(measures.rise, label=_("怎么涨"), required=False, help_text=_("像 每年3% 或 每3年5%；不涨就空着"))
+    rise = RiseField(label=_("怎么涨"), required=False, help_text=_("像 每年3% 或 每3年5%；不涨就空着"))
     found = forms.ChoiceField(label=_("承租方是怎么找的"), choices=[CHOOSE, *Contract.Found.choices])
 
     def __init__(self, *args: Any, books: Books, **kwargs: Any) -> None:
@@ -330,7 +358,7 @@ class AccountForm(Once):
 class SharesForm(Once):
     """A stake and its ground."""
 
-    shares = Read(measures.stake, label=_("份额（股）"))
+    shares = SharesField(label=_("份额（股）"))
     why = forms.CharField(label=_("凭什么"), max_length=120, help_text=_("像“出生，2026 年成员大会确认”"))
 
 

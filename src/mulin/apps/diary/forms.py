@@ -54,7 +54,7 @@ class PlacedForm(forms.Form):
 class ChangeForm(PlacedForm):
     """An entry put right; `seen` is the digest of the words the form was opened with."""
 
-    seen = forms.CharField(required=False, widget=forms.HiddenInput)
+    seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
 
 
 class Moments(forms.CharField):

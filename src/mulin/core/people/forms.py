@@ -8,26 +8,14 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import DayField, TokenField, YearField, validating
-from mulin.core.people import phone
+from mulin.core.fields import DayField, PhoneField, TokenField, YearField
+from mulin.core.people import which
 from mulin.core.people.actions.delegations import ENTRUSTABLE
 from mulin.core.people.actions.rights import FIELDS, LONGEST, Wrong
 from mulin.core.people.models import DataRequest, Purpose
+from mulin.core.places.fields import DoorField
 from mulin.core.places.models import Place
 from mulin.core.places.queries import communities
-
-
-class PhoneField(forms.CharField):
-    """A telephone number, as it is stored; `autocomplete` is "tel" where it is the visitor's own."""
-
-    def __init__(self, *, required: bool = False, help_text: Any = "", autocomplete: str = "off") -> None:
-        box = forms.TextInput(attrs={"inputmode": "tel", "autocomplete": autocomplete})
-        super().__init__(label=_("电话"), required=required, max_length=40, help_text=help_text, widget=box)
-
-    def clean(self, value: Any) -> str:
-        """As it is stored; what is none is sent back."""
-        with validating("telephone"):
-            return phone.clean(super().clean(value))
 
 
 class PersonForm(forms.Form):
@@ -35,9 +23,7 @@ class PersonForm(forms.Form):
 
     name = forms.CharField(label=_("姓名"), max_length=120, widget=forms.TextInput(attrs={"autocomplete": "off"}))
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选一个"))
-    door = forms.CharField(
-        label=_("门牌"), required=False, max_length=40, help_text=_("像 3-201 这样写：3 幢 201 室；村里写 6组1号")
-    )
+    door = DoorField(label=_("门牌"), required=False, help_text=_("像 3-201 这样写：3 幢 201 室；村里写 6组1号"))
     birth_year = YearField(
         label=_("出生年份"), required=False, help_text=_("同名的人靠门牌和年份分清"), min_value=0, max_value=9999
     )
@@ -51,7 +37,7 @@ class NewPersonForm(PersonForm):
     """Somebody who is not registered yet; `person` says which of her name she is, `another` that she is none."""
 
     phone = PhoneField()
-    person = forms.CharField(required=False, widget=forms.HiddenInput)
+    person = forms.CharField(required=False, max_length=which.LONGEST_ANSWER, widget=forms.HiddenInput)
     another = forms.BooleanField(required=False, widget=forms.HiddenInput)
     key = TokenField(required=False)
 

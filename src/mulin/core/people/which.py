@@ -15,6 +15,7 @@ from mulin.core.refusals import Refusal
 
 MOST = 8  # who could be meant, as many as one sees at a glance
 NEW = "new"
+LONGEST_ANSWER = 250  # `another` with the longest name and door
 
 
 def another(name: str, door: str = "") -> str:
@@ -88,7 +89,8 @@ def settle(form: forms.Form, name: str, found: Sequence[Person], *, sure: bool) 
     if len(found) > MOST:
         raise many(typed)
     people, order = [candidate(person) for person in found], list(form.fields)
-    form.fields[answer] = forms.CharField(required=False, widget=forms.HiddenInput)  # an answer stays on the form
+    # an answer stays on the form
+    form.fields[answer] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
     form.order_fields([*order[: order.index(name) + 1], answer])
     person = chosen(form.data.get(answer, ""), people)
     if person is not None:

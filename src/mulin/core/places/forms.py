@@ -7,7 +7,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import validating
+from mulin.core.fields import PhoneField, validating
 from mulin.core.places import geometry
 from mulin.core.places.models import LEVEL, Estate, Kind, Place
 from mulin.core.typed import plain
@@ -42,7 +42,7 @@ class PlaceForm(PointForm):
 
     name = forms.CharField(label=_("名称"), max_length=80)
     name_en = forms.CharField(label=_("英文名"), required=False, max_length=120)
-    phone = forms.CharField(label=_("电话"), required=False, max_length=40)
+    phone = PhoneField()
     shape = forms.CharField(
         label=_("边界"),
         required=False,

@@ -24,6 +24,7 @@ from mulin.core.groups.queries import NAMES
 from mulin.core.language import in_english
 from mulin.core.places import opening_hours_parser
 from mulin.core.places.queries import NAMES as PLACE_NAMES
+from mulin.core.readback import only_awaits_confirmation
 from mulin.core.records.calendar import missing_years
 from mulin.core.records.numbering import PATTERN as NUMBER
 from mulin.engines.text.showing import Piece
@@ -205,6 +206,9 @@ def query(context: template.Context, **changes: Any) -> str:
 def mistakes(form: BaseForm) -> int:
     """Count the fields (and the form as a whole) that have something to mend."""
     return len(form.errors)
+
+
+register.filter(only_awaits_confirmation)
 
 
 @register.filter

@@ -7,7 +7,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.forms.needing import photo_field
 from mulin.apps.care.models import Contact, Emergency
-from mulin.core.people.forms import PhoneField
+from mulin.core.fields import PhoneField
+from mulin.core.people.which import LONGEST_ANSWER
 from mulin.core.places.choosing import WithCommunities
 from mulin.core.places.models import Place
 
@@ -35,5 +36,5 @@ class GlassForm(WithCommunities):
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=None)
     door = forms.CharField(label=_("门牌"), max_length=40, help_text=_("像 3-201 这样写"))
     name = forms.CharField(label=_("姓名"), max_length=120)
-    person = forms.CharField(required=False, widget=forms.HiddenInput)
+    person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
     reason = forms.ChoiceField(label=_("什么急事"), choices=Emergency.Reason.choices)

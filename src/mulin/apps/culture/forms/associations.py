@@ -17,7 +17,7 @@ from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import filing
 from mulin.core.access.person_lookup import meant
-from mulin.core.fields import AmountField, DayField, TokenField, WholeField
+from mulin.core.fields import AmountField, DayField, PhoneField, TokenField, WholeField
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.choosing import WithPlaces
@@ -59,10 +59,8 @@ class AboutForm(forms.Form):
         label=_("平时什么时候、在哪里"), max_length=120, required=False, help_text=_("像：每周二上午九点，活动室")
     )
     open_to = forms.CharField(label=_("谁可以加入"), max_length=120, required=False)
-    phone = forms.CharField(
+    phone = PhoneField(
         label=_("想加入打哪个电话"),
-        max_length=40,
-        required=False,
         help_text=_("会公开，私人号码要先问本人。空着就写社区的电话。"),
     )
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from decimal import Decimal
 from typing import Any
 from uuid import UUID
 
@@ -11,12 +10,9 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Opinion
-from mulin.core.fields import DayField, MomentField, TokenForm
+from mulin.core.fields import AmountField, DayField, MomentField, TokenForm
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Attendance
-
-MOST_YUAN = 10**9
-
 
 Choices = Sequence[tuple[str, str]]
 
@@ -55,9 +51,7 @@ class DutyForm(TokenForm):
         label=_("由谁来办"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选一家")
     )
     due = DayField(label=_("哪天以前办完"), planned=True, help_text=_("公示满了才开始办，请把公示的日子算进去"))
-    budget = forms.DecimalField(
-        label=_("预算（元）"), required=False, min_value=Decimal(0), max_value=MOST_YUAN, decimal_places=2
-    )
+    budget = AmountField(label=_("预算（元）"), required=False, allow_zero=True, empty=0)
     matter = forms.ChoiceField(label=_("为了哪一件事"), required=False)
 
     def __init__(self, *args: Any, units: Sequence[Group], matters: Iterable[tuple[str, str]], **kwargs: Any) -> None:
@@ -68,10 +62,6 @@ class DutyForm(TokenForm):
         matter: Any = self.fields["matter"]
         matter.choices = [*choices, ("", _("单独一项，不属于哪件事"))]
         matter.initial = choices[0][0] if choices else ""
-
-    def clean_budget(self) -> int:
-        """In 分."""
-        return int((self.cleaned_data["budget"] or Decimal(0)) * 100)
 
 
 class StrikeForm(TokenForm):

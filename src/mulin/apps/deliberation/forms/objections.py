@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.forms.after import Choices, offer
 from mulin.apps.deliberation.models import ResolutionObjection
-from mulin.core.fields import TokenForm
+from mulin.core.fields import PhoneField, TokenForm
 
 Channel, Answer = ResolutionObjection.Channel, ResolutionObjection.Answer
 
@@ -29,9 +29,7 @@ class VisitorObjectionForm(OwnObjectionForm):
     """Of anybody."""
 
     name = forms.CharField(label=_("怎么称呼"), max_length=120, required=False)
-    phone = forms.CharField(
-        label=_("电话"), max_length=40, required=False, widget=forms.TelInput, help_text=_("留了电话，答复以后打给本人")
-    )
+    phone = PhoneField(help_text=_("留了电话，答复以后打给本人"))
 
 
 class CounterObjectionForm(VisitorObjectionForm):

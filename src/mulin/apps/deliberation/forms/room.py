@@ -10,8 +10,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Side
-from mulin.core.fields import MomentField, WholeField
-from mulin.core.meetings.forms.calling import AreaField
+from mulin.core.fields import AreaField, MomentField, WholeField
 from mulin.core.meetings.rules import Count
 from mulin.core.meetings.rules.procedure import CHANNELS
 

@@ -2,32 +2,44 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.points import read_points
-from mulin.core.fields import DayField, TokenForm, WholeField, validating
-from mulin.core.people.forms import PhoneField
+from mulin.core import typed
+from mulin.core.fields import DayField, PhoneField, ReadField, TokenForm, WholeField
 from mulin.core.places.choosing import WithCommunities
 from mulin.core.places.models import Place, StepFree
-from mulin.core.places.opening_hours_parser import kept
+from mulin.core.places.opening_hours import said
+from mulin.core.places.opening_hours_parser import LONGEST, kept
 
 
-class HoursField(forms.CharField):
+class HoursField(ReadField):
     """Opening hours as people write them; what cannot be read is sent back."""
 
     def __init__(self, **kwargs: Any) -> None:
         kwargs.setdefault("label", _("开放时间"))
         kwargs.setdefault("help_text", _("比如：周一至周五 8:00-17:00；周六 8:00-12:00。不知道就空着"))
-        super().__init__(required=False, max_length=200, **kwargs)
+        super().__init__(required=False, max_length=LONGEST, empty="", **kwargs)
 
-    def clean(self, value: Any) -> str:
+    def read(self, text: str) -> str:
         """The short form that is kept."""
-        with validating():
-            hours = kept(super().clean(value))
+        hours = kept(text)
         return hours.text if hours else ""
+
+    def describe(self, text: str, value: str) -> str:
+        """The hours as the pages will say them, unless they were typed so."""
+        words = said(kept(value))
+        return "" if _spelling(text) in (_spelling(words), _spelling(value)) else words
+
+
+def _spelling(hours: str) -> list[str]:
+    """The days and figures of opening hours, without the marks and noughts in which writers differ."""
+    same = re.sub(r"(?<=\d) ?[至到]|每天", " ", typed.plain(hours)).replace("到", "至")
+    return [part.lstrip("0") for part in re.findall(r"\d+|[^\W\d]", same.lower())]
 
 
 class PointsField(forms.CharField):

@@ -51,7 +51,7 @@ class WordsForm(forms.Form):
     def __init__(self, *args: Any, names: Known, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if self.initial.get("kind") == Kind.PRAISE:
-            self.fields["kind"] = forms.CharField(widget=forms.HiddenInput, disabled=True)
+            self.fields["kind"] = forms.CharField(widget=forms.HiddenInput, max_length=200, disabled=True)
         self.names = names
         self.blocks: tuple[Block, ...] = ()
 

@@ -39,7 +39,9 @@ def offer(form: AnyForm, request: Request) -> AnyForm:
     if kept := _hers(request):
         choices = [("", _("不用，自己写")), *((line, Truncator(line).chars(60)) for line in kept)]
         widget = forms.Select({"data-sentence": _("放进去再改")}, choices)
-        form.fields["sentence"] = forms.CharField(label=_("常用的话"), required=False, widget=widget)
+        form.fields["sentence"] = forms.CharField(
+            label=_("常用的话"), required=False, max_length=max(map(len, kept)), widget=widget
+        )
         form.use_required_attribute = False  # a chosen sentence is enough
     form.fields["keep"] = forms.BooleanField(label=_("存为常用的话"), required=False)
     form.order_fields([*names[:at], "sentence", "text", "keep"])

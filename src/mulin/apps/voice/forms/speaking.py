@@ -17,8 +17,9 @@ from mulin.apps.voice.forms.fields import (
     same_label,
 )
 from mulin.apps.voice.models import Channel, Kind
-from mulin.core.fields import DayField, TokenForm
-from mulin.core.people.forms import PhoneField
+from mulin.core.fields import DayField, PhoneField, TokenForm
+from mulin.core.people.which import LONGEST_ANSWER
+from mulin.core.places.fields import DoorField
 from mulin.core.places.models import Place
 
 # how it reaches a worker who takes it down; what is left writes its own way down
@@ -120,10 +121,10 @@ class LineForm(TokenForm):
     )
     heard_on = DayField(label=_("哪天听到的"))
     channel = forms.ChoiceField(label=_("怎么来的"), choices=[(one.value, one.label) for one in TAKEN_DOWN])
-    door = forms.CharField(
+    door = DoorField(
         label=_("门牌"),
         required=False,
-        max_length=40,
+        dictated=True,
         widget=forms.TextInput(attrs={"placeholder": "3-201", "autofocus": True}),
     )
     name = NameField(
@@ -142,8 +143,8 @@ class LineForm(TokenForm):
     where = WhereField(help_text="", widget=forms.TextInput(attrs={"placeholder": _("3 幢楼下")}))
     at_home = forms.BooleanField(label=_("就在本人家里，同意告诉上门的人"), required=False)
     phone = PhoneField()
-    person = forms.CharField(required=False, widget=forms.HiddenInput)
-    for_person = forms.CharField(required=False, widget=forms.HiddenInput)
+    person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
+    for_person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

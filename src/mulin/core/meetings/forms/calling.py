@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
-from decimal import Decimal
 from typing import Any
 
 from django import forms
@@ -12,8 +10,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core import typed
-from mulin.core.fields import MomentField, TokenForm, WholeField
+from mulin.core.fields import AreaField, MomentField, TokenForm, WholeField
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions.convening import Particulars
 from mulin.core.meetings.models import Meeting
@@ -24,8 +21,6 @@ from mulin.core.places.choosing import WithPlaces
 from mulin.core.places.models import Kind, Place
 
 FREE = "free:"  # before a kind of meeting that follows no procedure
-_SQUARE_METRES = ("平方米", "平米", "平方", "m2")
-_GROUPED = re.compile(r"\d{1,3}(,\d{3})+(\.\d+)?")
 
 
 def office_name(office: Office) -> str:
@@ -36,26 +31,6 @@ def office_name(office: Office) -> str:
 def _part_name(place: Place) -> str:
     """Two compounds may each have a building 1."""
     return f"{place.parent.title} {place.title}" if place.parent and place.kind == Kind.BUILDING else str(place.title)
-
-
-class AreaField(forms.DecimalField):
-    """Square metres as they are typed; gives hundredths, 0 when empty."""
-
-    def __init__(self, *, required: bool = False, **kwargs: Any) -> None:
-        widget = forms.TextInput(attrs={"inputmode": "decimal"})
-        super().__init__(required=required, min_value=0, max_digits=10, decimal_places=2, widget=widget, **kwargs)
-        self.error_messages["invalid"] = _("请只写平方米数，像 12000.5 这样。")
-
-    def prepare_value(self, value: Any) -> Any:
-        """Square metres of a stored area."""
-        return Decimal(value) / 100 if isinstance(value, int) else value
-
-    def clean(self, value: Any) -> int:
-        """Hundredths of a square metre."""
-        written = typed.plain(value or "")
-        for unit in _SQUARE_METRES:
-            written = written.removesuffix(unit).rstrip()
-        return int((super().clean(written.replace(",", "") if _GROUPED.fullmatch(written) else written) or 0) * 100)
 
 
 class WayField(forms.ChoiceField):

@@ -4,7 +4,7 @@
 "use strict";
 (() => {
   const PREFIX = "long:", SENT = "long-sent", LONG = 200, words = document.body.dataset;
-  const SECRET = /pass|pin|token|secret|otp|code/i, CHANGING = /csrf|key$|^back$|based_on|version/;
+  const SECRET = /pass|pin|token|secret|otp|code/i, CHANGING = /csrf|key$|^back$|based_on|version|_reading$/;
   const isLong = (f) => f.matches("textarea, input") && f.name && f.form && f.form.getAttribute("method") === "post" && !f.readOnly
     && (f.type === "textarea" || (f.type === "text" && f.maxLength >= LONG && !SECRET.test(f.name)))
     && !f.closest("[data-draft], [data-draft-skip]");

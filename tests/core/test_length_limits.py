@@ -1,0 +1,97 @@
+"""Every field of every form has a length limit, and no reader is given more than one value's length."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+from django import forms
+from django.urls import get_resolver
+
+import mulin
+from mulin.apps.collective.rules import measures
+from mulin.core import costs, typed
+from mulin.core.people import phone
+from mulin.core.places import address
+from mulin.core.places.opening_hours_parser import kept
+from mulin.core.refusals import Refusal
+from mulin.project import spreadsheet
+
+LONGEST_TEXT = 100_000  # an article, a pasted list or the outline of a place may be long
+NO_TEXT = (forms.BooleanField, forms.ChoiceField, forms.FileField, forms.MultiValueField)
+READERS: tuple[Callable[[str], object], ...] = (
+    *(typed.day, typed.moment, typed.clock, typed.year, typed.whole, typed.read_term, phone.clean),
+    *(typed.read_sum, typed.read_area, typed.read_percent, typed.read_count, costs.amount, measures.rise),
+)
+
+
+def forms_below(form: type[forms.BaseForm]) -> Iterator[type[forms.BaseForm]]:
+    for below in form.__subclasses__():
+        if below.__module__.startswith("mulin."):
+            yield below
+        yield from forms_below(below)
+
+
+def has_limit(field: forms.Field) -> bool:
+    """Whether it declares one, or else refuses a long run of letters and one of figures."""
+    if getattr(field, "max_length", None):
+        return True
+    for sign in "长1":
+        try:
+            field.clean(sign * (LONGEST_TEXT + 1))
+        except forms.ValidationError:
+            continue
+        return False
+    return True
+
+
+def test_every_field_of_every_form_has_a_limit() -> None:
+    assert get_resolver().url_patterns  # imports every view, and so every form
+    fields = {
+        f"{form.__module__}.{form.__name__}.{name}": field
+        for form in forms_below(forms.BaseForm)
+        for name, field in getattr(form, "base_fields", {}).items()
+        if not isinstance(field, NO_TEXT)
+    }
+    assert len(fields) > 500
+    assert [name for name, field in fields.items() if not has_limit(field)] == []
+
+
+def test_a_text_field_that_a_form_adds_later_has_a_limit_too() -> None:
+    made = [
+        (f"{path.name}:{node.lineno}", {keyword.arg for keyword in node.keywords})
+        for path in Path(mulin.__file__).parent.rglob("*.py")
+        if "forms.CharField(" in (source := path.read_text("utf-8"))
+        for node in ast.walk(ast.parse(source))
+        if isinstance(node, ast.Call) and ast.unparse(node.func) == "forms.CharField"
+    ]
+    assert len(made) > 100
+    assert [where for where, keywords in made if "max_length" not in keywords] == []
+
+
+@pytest.mark.parametrize("read", READERS, ids=lambda read: read.__name__)
+def test_a_reader_refuses_a_long_text_unread(read: Callable[[str], object]) -> None:
+    for text in ("1" * 101, "1 " * 5000, "一" * 100_000):
+        with pytest.raises(Refusal, match="太长了"):
+            read(text)
+
+
+def test_blanks_are_gone_before_a_grammar_sees_them() -> None:
+    blanks = " " * 100_000
+    assert costs.amount(f"1.2{blanks}万") == 1_200_000
+    assert costs.options(f"长凳{blanks}900\n坡道 300{blanks}元", 200_000) == [("长凳", 90_000), ("坡道", 30_000)]
+    with pytest.raises(Refusal, match="最多"):
+        costs.options("长凳" + " 9" * 100_000, 200_000)
+
+
+def test_long_doors_and_hours_are_not_read() -> None:
+    assert address.parse("院" * 120 + "3-201") is None
+    with pytest.raises(Refusal):
+        kept("8:00-17:00" + " " * 100_000)
+
+
+def test_a_long_cell_of_a_list_is_a_fault() -> None:
+    sheet = spreadsheet.read(f"姓名,门牌\n王桂芳,{'3' * 2001}\n".encode())
+    assert "2000" in sheet.lines[0].cells[1].fault

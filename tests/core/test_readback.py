@@ -1,0 +1,115 @@
+"""A form shows what it understood before it binds, once, and only where the text does not say it plainly."""
+
+from __future__ import annotations
+
+from datetime import time
+from typing import Any
+
+import pytest
+from django import forms
+from lxml import html
+
+from mulin.apps.collective.forms import RiseField, SharesField
+from mulin.apps.nearby.forms.desk import HoursField
+from mulin.core.fields import AmountField, AreaField, ClockField, MomentField, PhoneField
+from mulin.core.places.fields import DoorField
+
+
+class Everything(forms.Form):
+    sum = AmountField(required=False)
+    area = AreaField()
+    rise = RiseField(required=False)
+    shares = SharesField(required=False)
+    hours = HoursField()
+    clock = ClockField(required=False)
+    planned = MomentField(required=False, planned=True)
+    heard = MomentField(required=False)
+    door = DoorField(required=False)
+    slip = DoorField(required=False, dictated=True)
+    phone = PhoneField()
+
+
+def press(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str) -> Everything:
+    """Send the page of a form as a browser without JavaScript does."""
+    boxes = html.fromstring(f"<form>{shown.as_div()}</form>").inputs
+    return Everything({box.name: box.value or "" for box in boxes} | typed, initial=initial)
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "reading"),
+    [
+        ("sum", "1.2万", "12,000 元"),
+        ("sum", "三千五", "3,500 元"),
+        ("area", "一亩半", "1,000 平方米"),
+        ("rise", "三年一递增5%", "每 3 年涨 5%"),
+        ("shares", "一百二", "120 股"),
+        ("hours", "工作日朝九晚五", "周一至周五 09:00–17:00"),
+        ("hours", "每天 8-20 点；周一休息", "周二至周日 08:00–20:00"),
+        ("clock", "8点半", "08:30"),
+        ("clock", "02:00", "凌晨 02:00（不是下午）"),
+        ("planned", "2027-03-01T03:00", "2027-03-01 凌晨 03:00（不是下午）"),
+        ("door", "三栋二单元二百一", "3 幢（组） 2 单元 210 号"),
+        ("slip", "3幢2单元", "3 幢（组） （没有门号）"),
+    ],
+)
+def test_a_reading_is_shown_once(name: str, text: str, reading: str) -> None:
+    first = press(Everything(), **{name: text})
+    assert first.errors == {name: [f"{text} → {reading}"]}
+    page = first.as_div()
+    assert "没错就再按一次" in page
+    assert "要改" not in page
+    assert press(first).is_valid()
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        *(("sum", text) for text in ("12000", "12,000.50元", "￥８００")),
+        *(("area", text) for text in ("120", "3.5亩", "86 ㎡")),
+        ("rise", "每3年5%"),
+        ("shares", "7.5"),
+        *(("hours", text) for text in ("周一到周五 8:00-17:00，周六 8:00-12:00", "8:30到17:30", "Mo-Fr 08:00-17:00")),
+        ("clock", "14:00"),
+        ("planned", "2027-03-01T19:00"),
+        ("heard", "2026-03-01T03:00"),
+        *(("door", text) for text in ("3-201", "3栋2单元201室", "六组1号", "桂花北院 3 201")),
+        *(("slip", text) for text in ("3-201", "三幢二零一", "3幢2楼201")),
+    ],
+)
+def test_what_is_typed_plainly_goes_through_at_once(name: str, text: str) -> None:
+    assert press(Everything(), **{name: text}).errors == {}
+
+
+def test_a_changed_text_is_read_back_again() -> None:
+    second = press(press(Everything(), sum="1.2万"), sum="12万")
+    assert second.errors == {"sum": ["12万 → 120,000 元"]}
+    third = press(second)
+    assert third.is_valid()
+    assert third.cleaned_data["sum"] == 12_000_000
+
+
+def test_a_reading_stays_confirmed_while_a_mistake_is_mended() -> None:
+    first = press(Everything(), sum="1.2万", phone="没有")
+    assert "要改" in first.as_div()
+    second = press(first, phone="还是没有")
+    assert list(second.errors) == ["phone"]
+    assert "→ 12,000 元" in second.as_div()
+    assert press(second, phone="").is_valid()
+
+
+def test_a_form_posted_without_the_page_goes_through_at_once() -> None:
+    form = Everything({"sum": "1.2万", "hours": "朝九晚五", "clock": "02:00"})
+    assert form.is_valid()
+    assert [form.cleaned_data[name] for name in ("sum", "hours", "clock")] == [1_200_000, "Mo-Su 09:00-17:00", time(2)]
+
+
+def test_what_the_form_was_opened_with_is_not_questioned() -> None:
+    stored = {"clock": time(2), "phone": "0571-1"}
+    assert press(Everything(initial=stored), stored).is_valid()
+    assert list(press(Everything(initial=stored), stored, phone="0571-2").errors) == ["phone"]
+
+
+def test_a_chosen_file_is_asked_for_again() -> None:
+    sent = press(Everything(), sum="1.2万")
+    assert "请再选一次" not in sent.as_div()
+    assert "请再选一次" in Everything(sent.data, {"receipt": object()}).as_div()
