@@ -14,7 +14,9 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.places.normal import name_key
-from mulin.project.imports.whose import ASIDE, FORMER_HOMES, HANDLERS, HIDDEN, RELATIVES, is_anothers
+from mulin.project.imports import hotline_heads
+from mulin.project.imports.guessing import Heads
+from mulin.project.imports.whose import ASIDE, FORMER_HOMES, HANDLERS, HIDDEN, RELATIVES
 
 if TYPE_CHECKING:  # the reader finds column heads by the names that stand here
     from mulin.project.spreadsheet import Cell, Sheet
@@ -27,7 +29,6 @@ NOTHING = frozenset((
     "-", "--", "—", "——", "－", "/", "\\", "无", "暂无", "没有", "不详", "未知", "不清楚",
     "n/a", "na", "nan", "null", "none",
 ))  # fmt: skip
-_RIVALS = dict.fromkeys(("户主", "户主姓名"), ("家庭成员", "成员"))  # a row for each member, or one for the household
 
 
 @dataclass(frozen=True)
@@ -40,6 +41,8 @@ class Field:
     What is `alone` is guessed only where no second column has any of its names.
     What is not `offered` is read where a list has it, but has no column in the empty list that the desk hands out.
     `others` are words that make a column of its name somebody else's (`whose.py`); such a column is not guessed.
+    A `person` is whom a row is about, and what is `personal` has to be hers. Of `either`, any of its columns will do.
+    A head of `last_resort` is guessed only where neither this field nor the one named by `instead` has a column.
     """
 
     code: str
@@ -52,6 +55,11 @@ class Field:
     may_lack: bool = True
     alone: bool = False
     others: str = ""
+    person: bool = False
+    personal: bool = False
+    either: bool = False
+    last_resort: tuple[str, ...] = ()
+    instead: str = ""
 
     @cached_property
     def keys(self) -> tuple[str, ...]:
@@ -92,7 +100,8 @@ PLACES: tuple[Field, ...] = (
 )
 _DOOR = (
     "门牌", "门牌号", "门牌号码", "住址", "地址", "家庭住址", "家庭地址", "现住址", "现住地址", "居住地址",
-    "现居住地址", "详细地址", "楼栋房号", "房号", "房间号", "室号", "室", "户号", "号", "door", "address",
+    "现居住地址", "详细地址", "楼栋房号", "房号", "房间号", "室号", "室", "号", "door", "address",
+    "常住地址", "常住地", "现居住地", "现住地", "实际居住地址", "实际居住地", "实际住址", "居住地",
 )  # fmt: skip
 _GROUP = ("组", "组别", "小组", "所在组")
 _BUILDING = (
@@ -111,31 +120,35 @@ _WHO: tuple[Field, ...] = (
         ("姓名", "名字", "居民姓名", *_MEMBER, "户主姓名", "户主", "name"),
         required=True,
         others=RELATIVES,
+        person=True,
     ),
     Field("community", _("社区或村"), _COMMUNITY, may_lack=False),
     Field("compound", _("小区"), ("小区", "小区名称", "自然村", "compound"), offered=False),
     Field("building", _("楼栋或组"), _BUILDING, numbered=True, offered=False),
     Field("unit", _("单元"), ("单元", "单元号", "unit"), offered=False),
-    Field("door", _("门牌"), _DOOR, numbered=True, others=FORMER_HOMES),
+    Field("door", _("门牌"), _DOOR, numbered=True, others=FORMER_HOMES, last_resort=("户号",)),
     Field(
         "phone",
         _("电话"),
         ("电话", "手机", "手机号", "手机号码", "电话号码", "联系电话", "联系方式", "本人电话", "phone"),
         identifier=True,
         others=RELATIVES,
+        personal=True,
     ),
     Field(
         "birth_year",
         _("出生年份"),
         ("出生年份", "出生年", "生年", "出生年月", "出生日期", "出生年月日", "出生", "生日", "birth_year"),
         others=RELATIVES,
+        personal=True,
     ),
     Field(
         "id_card",
         _("身份证号"),
-        ("身份证号", "身份证号码", "身份证", "公民身份号码", "证件号码"),
+        ("身份证号", "身份证号码", "身份证", "公民身份号码", "证件号", "证件号码"),
         offered=False,
         others=RELATIVES,
+        personal=True,
     ),
     Field("same", _("同一位"), ("同一位", "是不是同一位", "同一人"), offered=False),
 )
@@ -165,60 +178,46 @@ FACILITIES: tuple[Field, ...] = (
     Field("name_en", _("英文名"), ("英文名", "英文名称", "name_en")),
     Field("source", _("怎么知道的"), ("怎么知道的", "来源", "source")),
 )
-_WORDS = (
-    "诉求内容", "诉求描述", "反映内容", "来电内容", "投诉内容", "留言内容", "留言详情", "问题描述", "事件描述",
-    "工单内容", "诉求详情", "投诉详情", "问题内容", "事件内容", "反映问题", "反映情况", "主要内容", "具体内容",
-    "内容", "详情", "正文", "说了什么", "words", "detail",
-)  # fmt: skip
-_TIMES = (
-    "来电时间", "反映时间", "诉求时间", "投诉时间", "留言时间", "提交时间", "受理时间", "登记时间", "创建时间",
-    "时间", "什么时候说的", "time", "heard_at",
-    "交办时间", "派单时间", "转办时间", "接收时间",
-)  # fmt: skip
-_SPOTS = (
-    "事发地址", "事发地点", "事发位置", "发生地址", "发生地点", "诉求地址", "反映地址", "问题地址", "问题地点",
-    "事发详细地址", "具体位置", "具体地址", "详细地址", "地址", "地点", "位置", "在哪里", "where", "address",
-)  # fmt: skip
-_CALLERS = (
-    "反映人", "来电人", "诉求人", "投诉人", "联系人", "反映人姓名", "来电人姓名", "诉求人姓名", "投诉人姓名",
-    "市民姓名", "联系人姓名", "留言用户", "用户", "姓名", "昵称", "怎么称呼", "user",
-)  # fmt: skip
-_NUMBERS = (
-    "来电号码", "来电电话", "反映人电话", "来电人电话", "诉求人电话", "投诉人电话", "市民电话", "联系人电话",
-    "联系电话", "联系方式", "电话", "手机", "手机号", "手机号码", "phone",
-)  # fmt: skip
-_TICKETS = (
-    "工单编号", "工单号", "工单流水号", "受理编号", "受理单号", "留言编号", "诉求编号", "投诉编号", "办件编号",
-    "事件编号", "流水号", "单号", "编号", "message_id", "id", "序号",
-)  # fmt: skip
 VOICES: tuple[Field, ...] = (
-    Field("words", _("说了什么"), _WORDS, required=True, alone=True, others=HANDLERS),
+    Field("words", _("说了什么"), hotline_heads.WORDS, required=True, alone=True, others=HANDLERS),
     Field("title", _("标题"), ("诉求标题", "工单标题", "留言主题", "标题", "主题", "title")),
     Field(
         "day",
         _("哪一天"),
         ("来电日期", "反映日期", "诉求日期", "留言日期", "受理日期", "登记日期", "日期", "哪一天", "day"),
         others=HANDLERS,
+        last_resort=tuple(f"{word}日期" for word in hotline_heads.PASSED_ON),
+        instead="time",
     ),
-    Field("time", _("什么时候说的"), _TIMES, others=HANDLERS),
-    Field("user", _("怎么称呼"), _CALLERS, others=HANDLERS),
-    Field("phone", _("电话"), _NUMBERS, others=HANDLERS),
+    Field(
+        "time",
+        _("什么时候说的"),
+        hotline_heads.TIMES,
+        others=HANDLERS,
+        last_resort=tuple(f"{word}时间" for word in hotline_heads.PASSED_ON),
+        instead="day",
+    ),
+    Field("user", _("怎么称呼"), hotline_heads.CALLERS, others=HANDLERS),
+    Field("phone", _("电话"), hotline_heads.NUMBERS, others=HANDLERS),
     Field(
         "community",
         _("社区或村"),
         ("所属社区", "社区", "村", "社区(村)", "社区名称", "所在社区", "社区或村", "社区代号", "community"),
         may_lack=False,
     ),
-    Field("where", _("在哪里"), _SPOTS, numbered=True),
+    Field("where", _("在哪里"), hotline_heads.SPOTS, numbered=True),
     Field(
         "door",
         _("本人住哪里（没写在哪里时用）"),
         ("门牌", "门牌号", "住址", "家庭住址", "来电人地址", "反映人地址", "联系地址", "本人住哪里", "door"),
         numbered=True,
     ),
-    Field("id", _("工单号"), _TICKETS, numbered=True),
+    Field("id", _("工单号"), hotline_heads.TICKETS, numbered=True, either=True, last_resort=("序号",)),
     Field(
-        "category", _("类别"), ("问题类别", "问题分类", "诉求类别", "诉求分类", "事项分类", "诉求类型", "类别", "分类")
+        "category",
+        _("类别"),
+        ("问题类别", "问题分类", "诉求类别", "诉求分类", "事项分类", "诉求类型", "类别", "分类"),
+        either=True,
     ),
     Field("number", _("台账号"), ("台账号",), offered=False),  # a list that was saved here
 )
@@ -237,7 +236,7 @@ HELPERS: tuple[Field, ...] = (
     Field("skills", _("会帮什么"), ("会帮什么", "特长", "服务内容", "skills")),
     Field("dialects", _("会说"), ("会说", "会说什么话", "dialects")),
     Field("slots", _("什么时候有空"), ("什么时候有空", "有空", "服务时间", "slots")),
-    Field("sex", _("男女"), ("男女", "性别", "sex")),
+    Field("sex", _("男女"), ("男女", "性别", "sex"), personal=True),
     Field("trained_until", _("培训管到哪天"), ("培训管到哪天", "培训有效期", "trained_until"), required=True),
 )
 HOMES: tuple[Field, ...] = (
@@ -279,6 +278,7 @@ CONTRACTS: tuple[Field, ...] = (
         "assets",
         _("租的资产"),
         ("资产编号", "资产名称", "标的", "合同标的", "标的物", "租赁物", "资产", "assets"),
+        either=True,
         required=True,
         numbered=True,
     ),
@@ -295,8 +295,8 @@ CONTRACTS: tuple[Field, ...] = (
     _OWNER,
 )
 STAKES: tuple[Field, ...] = (
-    Field("name", _("姓名"), ("成员姓名", "股东姓名", "姓名", "name"), required=True),
-    Field("door", _("门牌"), _DOOR, numbered=True),
+    Field("name", _("姓名"), ("成员姓名", "股东姓名", "姓名", "name"), required=True, person=True),
+    Field("door", _("门牌"), _DOOR, numbered=True, last_resort=("户号",)),
     Field("shares", _("股数"), ("股数", "份额", "持股数", "股份", "股权份额", "shares"), required=True),
     Field("starts_on", _("确认日期"), ("确认日期", "取得日期", "起始日期")),
     Field("why", _("取得原因"), ("取得原因", "取得方式", "确认依据", "依据")),
@@ -310,14 +310,19 @@ BOOKS: tuple[Field, ...] = (
     Field("publisher", _("出版社"), ("出版社", "出版者", "出版单位", "版别", "publisher")),
     Field("year", _("出版年"), ("出版年", "出版年份", "出版日期", "出版时间", "出版年月", "year")),
     Field("isbn", _("书号（ISBN）"), ("isbn", "isbn号", "标准书号", "书号")),
-    Field("call_number", _("分类或索书号"), ("索书号", "索取号", "分类号", "中图分类号", "中图法分类号", "分类")),
+    Field(
+        "call_number",
+        _("分类或索书号"),
+        ("索书号", "索取号", "分类号", "中图分类号", "中图法分类号", "分类"),
+        either=True,
+    ),
     Field("barcode", _("条码"), ("条码", "条码号", "条形码", "馆藏条码", "登录号", "barcode"), identifier=True),
     Field("count", _("册数"), ("册数", "数量", "复本数", "复本", "copies")),
     Field("station", _("借用点"), ("借用点", "图书室", "station")),
 )
 _WORKS_AT = ("社区", "村", "所属社区", "所在社区", "工作社区", "社区或村", "社区名称", "社区代号", "community")
 LOGINS: tuple[Field, ...] = (
-    Field("name", _("姓名"), ("姓名", "名字", "人员姓名", "工作人员", "name"), required=True),
+    Field("name", _("姓名"), ("姓名", "名字", "人员姓名", "工作人员", "name"), required=True, person=True),
     Field("role", _("角色"), ("角色", "岗位", "职务", "职位", "role"), required=True),
     Field("community", _("在哪里工作"), _WORKS_AT, may_lack=False),
     Field("username", _("登录名"), ("登录名", "用户名", "登录账号", "账号", "username", "login"), numbered=True),
@@ -347,36 +352,22 @@ def head_key(head: str) -> str:
 def known_heads() -> frozenset[str]:
     """What columns are called in any kind of list, for comparing."""
     lists = (PLACES, PEOPLE, UNITS, FACILITIES, VOICES, HELPERS, HOMES, ASSETS, CONTRACTS, STAKES, BOOKS, LOGINS)
-    return frozenset(key for fields in lists for one in fields for key in one.keys)
+    return frozenset(key for fields in lists for one in fields for key in (*one.keys, *one.last_resort))
 
 
-def _columns(fields: tuple[Field, ...], head: tuple[str, ...]) -> dict[str, list[int]]:
-    """The columns that are called like a field; of several the one that has nothing more to its name."""
-    keys = ["" if HIDDEN in name else head_key(name) for name in head]
-    bare = [without_hint(name) for name in head]
-    found: dict[str, list[int]] = {}
-    taken: set[int] = set()
-    for field in fields:
-        for wanted in [field.keys] if field.alone else [(name,) for name in field.keys]:
-            columns = [index for index, key in enumerate(keys) if key in wanted and index not in taken]
-            columns = [index for index in columns if not is_anothers(bare, index, field.others)]
-            columns += [index for index, key in enumerate(keys) if columns and key in _RIVALS.get(wanted[0], ())]
-            plain = [index for index in columns if all("填" in aside for aside in ASIDE.findall(head[index]))]
-            if columns:
-                found[field.code] = plain if len(plain) == 1 else columns
-                taken.update(found[field.code])
-                break
-    return found
+def read_heads(head: tuple[str, ...]) -> Heads:
+    """The heads of a sheet for guessing; a hidden column is never guessed."""
+    return Heads([without_hint(name) for name in head], ["" if HIDDEN in name else head_key(name) for name in head])
 
 
 def guess(fields: tuple[Field, ...], head: tuple[str, ...]) -> dict[str, int]:
     """Which column holds which field, by the synonyms of its head; a column is taken once, and none of two alike."""
-    return {code: columns[0] for code, columns in _columns(fields, head).items() if len(columns) == 1}
+    return {code: columns[0] for code, columns in read_heads(head).find_columns(fields).items() if len(columns) == 1}
 
 
 def doubted(fields: tuple[Field, ...], head: tuple[str, ...]) -> dict[str, tuple[str, ...]]:
     """Fields that several columns could hold, with the names of these: somebody has to say which one it is."""
-    found = _columns(fields, head)
+    found = read_heads(head).find_columns(fields)
     return {code: tuple(head[index] for index in columns) for code, columns in found.items() if len(columns) > 1}
 
 

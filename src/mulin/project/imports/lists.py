@@ -20,6 +20,8 @@ from mulin.project.collecting import seldom_collecting
 from mulin.project.imports import collective, history, people, state_words
 from mulin.project.imports.books import BooksImport
 from mulin.project.imports.care import HelpersImport, HomesImport
+from mulin.project.imports.columns import ask_about_columns
+from mulin.project.imports.commas import ask_about_commas
 from mulin.project.imports.facilities import FacilitiesImport
 from mulin.project.imports.fields import (
     ASSETS,
@@ -144,7 +146,7 @@ def ask_questions(
 ) -> Draft:
     """Ask the kind's questions about a whole list. The draft's `sheet` and `mapped` are then checked and written."""
     draft = Draft(sheet, kind.fields, mapped, by=by, community=community, given=given, remembered=remembered)
-    draft.run((*kind.steps, state_words.BY_KIND[kind.code].ask))
+    draft.run((ask_about_commas, ask_about_columns, *kind.steps, state_words.BY_KIND[kind.code].ask))
     return draft
 
 

@@ -1,17 +1,45 @@
-"""Columns that are called like a field but are about somebody else: her son's telephone, the answer to a call."""
+"""Whose a column is, where a row names several people: a member and the head of her household, a caller and a clerk."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from enum import Enum, auto
 
-ASIDE = re.compile(r"[（(【\[](.*?)[)）】\]]", re.DOTALL)
+ASIDE = re.compile(r"[（(【\[]([^（(【\[)）】\]]*)[)）】\]]")
 RELATIVES = "紧急|应急|联系人|家属|亲属|子女|儿子|女儿|配偶|监护|赡养|房东|网格员"  # and others who look after her
 FORMER_HOMES = f"{RELATIVES}|户籍|户口|原住|原籍"
-HANDLERS = "答复|回复|办理|办结|承办|经办|处理|处置|回访|反馈"
+HANDLERS = "答复|回复|办理|办结|承办|经办|处理|处置|回访|反馈|被投诉|被举报|被反映"
 HIDDEN = "（隐藏）"  # after the name of a column that its sheet does not show: often last year's values
+HEAD = "户主"
+# Whom a list may be about, who stands beside them with dates of their own, and of whom it has only a telephone
+SUBJECTS = (
+    r"(?:家庭)?(?:成员|人员)\d?|本人|居民|村民|业主|房主|产权人|住户|租[户客]|承租人|居住人|老年?人|长者|儿童|幼儿|学生|孩子|"
+    "党员|志愿者|义工|申请人|参保人|残疾人|股东|员工|职工|(?:帮扶|服务|救助)?对象|帮扶人"
+)
+_FAMILY = (
+    rf"{HEAD}|配偶|丈夫|妻子?|[男女]方|[父母]亲?|父母|家长|子女\d?|儿子|女儿|"
+    "家属|亲属|监护人|赡养人|房东|同住人|代[办理领]人"
+)
+_CONTACTS = (
+    "(?:紧急|应急|家属|亲属)?联[系络]人|网格[员长]|[楼组]长|楼栋长|社工|民警|(?:家庭|签约)?医生|(?:包[户村片]|驻村)?干部|"
+    ".{0,4}[责负]任人|负责人|(?:填[表报]|登记|录入|调查|走访|经办|审核|采集|照[料护])[人员]"
+)
 _ANYBODY = re.compile(f"{FORMER_HOMES}|{HANDLERS}")
+_ROLE = re.compile(f"{SUBJECTS}|{_FAMILY}|{_CONTACTS}")
+_NAME = re.compile(r"(.{0,7}?)的?(?:姓名|名字)(\d?)")
 _ANY_PHONE = re.compile(r"(?:联系)?(?:电话|手机)(?:号码?)?|联系方式")
+_INSTRUCTION = re.compile(r"[必选]填[，,；;：: ]|[没无]|可填")  # （必填，没有手机的填子女的）
+
+
+class Owner(Enum):
+    """Whose a column is, seen from the person whom a row is about."""
+
+    OWN = auto()
+    LIKELY = auto()  # it follows her name, but so does the name of somebody who seldom has such a column
+    UNSURE = auto()  # it follows her name and then that of a relative
+    EARLIER = auto()  # it follows another's name, and hers comes later
+    OTHER = auto()
 
 
 def names_another(group: str) -> bool:
@@ -28,9 +56,84 @@ def is_anothers(heads: Sequence[str], column: int, others: str) -> bool:
     """
     if not others or "本人" in heads[column]:
         return False
-    if any(re.search(others, aside) for aside in ASIDE.findall(heads[column])):
+    if any(re.search(others, aside) and not _INSTRUCTION.match(aside) for aside in ASIDE.findall(heads[column])):
         return True
     if not _ANY_PHONE.fullmatch(ASIDE.sub("", heads[column])):
         return False
     before = next((ASIDE.sub("", head) for head in reversed(heads[:column]) if "关系" not in head), "")
     return re.fullmatch(rf"(?:{others})+(?:人|人员|单位|部门)?(?:姓名)?", before) is not None
+
+
+def _normal(role: str) -> str:
+    return role.removeprefix("家庭").removesuffix("的").replace("人员", "成员")
+
+
+def _role_in_brackets(head: str) -> str:
+    asides = (re.sub("(?:基本)?(?:信息|情况)$", "", aside) for aside in ASIDE.findall(head))
+    return next((_normal(aside) for aside in asides if _ROLE.fullmatch(aside)), "")
+
+
+def is_subject(role: str) -> bool:
+    """Whether a list of people may be about somebody of this role."""
+    return re.fullmatch(SUBJECTS, role) is not None
+
+
+def is_contact(role: str) -> bool:
+    """Whether somebody of this role stands in a row only because she looks after its person, or wrote it."""
+    return re.fullmatch(_CONTACTS, role) is not None
+
+
+def is_family(role: str) -> bool:
+    """Whether somebody of this role stands in a row because she belongs to its person."""
+    return re.fullmatch(_FAMILY, role) is not None
+
+
+class People:
+    """The columns of a sheet that name people, each with the role in its head; a plain 姓名 has none.
+
+    >>> heads = ("户主姓名", "身份证号", "家庭成员", "与户主关系", "出生日期", "配偶", "电话")
+    >>> people = People(heads, heads)
+    >>> people.roles
+    {0: '户主', 2: '成员', 5: '配偶'}
+    >>> [people.find_owner(column, "", subject=2).name for column in (1, 4, 6)]
+    ['EARLIER', 'OWN', 'UNSURE']
+    """
+
+    def __init__(self, heads: Sequence[str], keys: Sequence[str]) -> None:
+        self._heads, self._keys = heads, keys
+        self.roles: dict[int, str] = {}
+        for column, key in enumerate(keys):
+            if named := _NAME.fullmatch(key):
+                self.roles[column] = _normal(named[1] + named[2]) or _role_in_brackets(heads[column])
+            elif _ROLE.fullmatch(key) and not re.fullmatch(
+                "党员|志愿者|义工|残疾人|老(?:年)?人|学生|儿童|租[户客]", key
+            ):
+                self.roles[column] = _normal(key)  # those others head columns of ticks
+
+    def find_role(self, column: int, names: Collection[str]) -> str | None:
+        """Whose a column with one of these names says it is: 户主 for 户主电话. None if it has another name."""
+        key = self._keys[column]
+        if key in names:
+            return "本人" if "本人" in self._heads[column] else _role_in_brackets(self._heads[column])
+        prefixes = (_normal(key.removesuffix(name)) for name in names if len(name) > 1 and key.endswith(name))
+        return next((role for role in prefixes if _ROLE.fullmatch(role) or role in self.roles.values()), None)
+
+    def find_neighbour(self, column: int) -> int | None:
+        """The nearest column of names to the left."""
+        return max((other for other in self.roles if other < column), default=None)
+
+    def find_owner(self, column: int, role: str, *, subject: int, telephone: bool = False) -> Owner:
+        """Whose a column is, when the rows are about the people in the column `subject`."""
+        own = self.roles.get(subject, "")
+        if role:
+            plain = not own and role not in self.roles.values() and is_subject(role)
+            return Owner.OWN if role in {own, "本人"} or plain else Owner.OTHER
+        others = [other for other, name in self.roles.items() if other < column and (telephone or not is_contact(name))]
+        nearest = max(others, default=subject)
+        if nearest == subject or nearest < subject < column:
+            return Owner.OWN
+        if column < subject:
+            return Owner.OWN if is_contact(self.roles[nearest]) else Owner.EARLIER
+        other = self.roles[nearest]
+        labelled = other and any(key.startswith(other) for key in self._keys[nearest + 1 :])  # 配偶, 配偶电话
+        return Owner.LIKELY if other == HEAD or is_contact(other) or labelled else Owner.UNSURE

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -22,13 +22,17 @@ class Area(NamedTuple):
 
 @dataclass
 class Grid:
-    """Rows with anything in them; `far` is the first row with something beyond `MOST_COLUMNS`."""
+    """Rows with anything in them; `far` is the first row with something beyond `MOST_COLUMNS`.
+
+    Only a table in plain text has `read_rest(lines, column)`: the text of these rows from a column on, with separators.
+    """
 
     lines: list[Line] = field(default_factory=list)
     merged: list[Area] = field(default_factory=list)
     hidden: set[int] = field(default_factory=set)
     hidden_columns: set[int] = field(default_factory=set)
     far: int = 0
+    read_rest: Callable[[Collection[int], int], dict[int, str]] | None = None
 
     def hide_columns(self, first: int, count: int) -> None:
         """Note columns that the sheet does not show, counted from 0."""

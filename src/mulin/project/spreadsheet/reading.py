@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.project.collecting import seldom_collecting
 from mulin.project.imports.fields import known_heads
-from mulin.project.spreadsheet import entries, heads
+from mulin.project.spreadsheet import entries, heads, text
 from mulin.project.spreadsheet.cells import EMPTY
 from mulin.project.spreadsheet.grid import MOST_COLUMNS, Grid, Part, letters
 from mulin.project.spreadsheet.table import BadTable, Line, Sheet, WhichSheet
@@ -62,6 +62,7 @@ def read(
             _("第 %(line)s 行在 %(letter)s 列右边还有内容，离名单太远，没有读。")
             % {"line": grid.far, "letter": letters(MOST_COLUMNS - 1)}
         )
+    last, overflow = text.join_overflow(grid, above[top:], lines)
     hidden, used = grid.hidden_columns, _used(lines)
     del grid
     names = heads.names(above[top:], used, hidden)
@@ -78,6 +79,8 @@ def read(
         tuple(totals),
         title=" ".join(cell.text for line in above[:-1] for cell in line.cells if cell.text),
         notes=tuple(notes),
+        overflow=overflow,
+        overflow_head=names[last] if overflow else "",
     )
 
 

@@ -52,6 +52,8 @@ class Sheet:
     `divided`: headings such as 第三组 stood between the rows. `totals`: the lines of totals that were left out.
     `partial`: these are only some rows of a list. `title`: what stands above the lowest row of heads.
     `notes`: the notes and headings below the heads. `returned`: the choices that a file of returned rows brings along.
+    `overflow`: rows of a CSV file with more cells than heads. Their cell below `overflow_head` holds all the rest of
+    the row; here is, by line, what it held without that.
 
     `answers` is None until the import's questions were asked (`imports/questions.py`). `texts` and `faults` are what
     follows from the answers, by line and field.
@@ -66,6 +68,8 @@ class Sheet:
     title: str = ""
     notes: tuple[str, ...] = ()
     returned: Mapping[str, str] = field(default_factory=dict)
+    overflow: Mapping[int, Cell] = field(default_factory=dict)
+    overflow_head: str = ""
     answers: Mapping[str, str] | None = None
     texts: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
     faults: Mapping[int, Mapping[str, str]] = field(default_factory=dict)

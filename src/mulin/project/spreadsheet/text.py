@@ -5,17 +5,20 @@ from __future__ import annotations
 import csv
 import io
 import re
+from collections.abc import Collection, Sequence
+from functools import partial
 from itertools import islice
 
 from django.utils.translation import gettext as _
 
+from mulin.project.imports.fields import VOICES, head_key, known_heads
 from mulin.project.spreadsheet import cells
 from mulin.project.spreadsheet.grid import MOST_COLUMNS, Grid
 from mulin.project.spreadsheet.table import BadTable, Cell, Line
 
 _SEPARATORS = ",;\t，|"
 _SAID = re.compile(r'"?sep=(.)"?\r?\n?', re.IGNORECASE)  # a first line that only Excel reads
-_COMMON = 20_000
+_COMMON, _LONGEST_HEAD = 20_000, 40
 csv.field_size_limit(2**31 - 1)  # holds for the whole process, so no list may set it for itself
 
 
@@ -31,7 +34,7 @@ def grid(text: str, most: int) -> Grid:
         raise BadTable(_("这不是表格文件。只收 Excel 表格（XLSX、XLS）和 CSV。"))
     said = _SAID.match(text)
     separator = said[1] if said else _separator(text)
-    found, seen, number = Grid(), dict[str, Cell](), 0
+    found, seen, number = Grid(read_rest=partial(_read_rest, text, separator)), dict[str, Cell](), 0
     reader = csv.reader(io.StringIO(text, newline=""), delimiter=separator, strict=True)
     try:
         for number, row in enumerate(reader, start=1):
@@ -50,6 +53,33 @@ def grid(text: str, most: int) -> Grid:
     return found
 
 
+def _read_rest(text: str, separator: str, lines: Collection[int], column: int) -> dict[int, str]:
+    rows = islice(csv.reader(io.StringIO(text, newline=""), delimiter=separator), max(lines))
+    rests = ((number, row[column:]) for number, row in enumerate(rows, start=1) if number in lines)
+    return {number: separator.join(rest).rstrip(f"{separator} ") for number, rest in rests}
+
+
+def join_overflow(grid: Grid, heads: Sequence[Line], lines: list[Line]) -> tuple[int, dict[int, Cell]]:
+    """Join the cells behind the last head to its column, where a comma without quotation marks may have cut them off.
+
+    Gives that column, and by line the cells that were replaced. Empty heads at the end of the row stand for columns
+    without a name, unless the last name is that of free text: a spreadsheet adds them when it saves such a file again.
+    """
+    width = max(len(line.cells) for line in heads)
+    column, name = max((index, cell.text) for line in heads for index, cell in enumerate(line.cells) if cell.text)
+    if grid.read_rest is None:
+        return column, {}
+    longer = {line.number: line for line in lines if any(cell.text for cell in line.cells[column + 1 :])}
+    if not longer or (head_key(name) not in VOICES[0].keys and all(len(one.cells) <= width for one in longer.values())):
+        return column, {}
+    rests = grid.read_rest(longer, column)
+    for index, line in enumerate(lines):
+        if line.number in rests:
+            whole = cells.of_text(rests[line.number])
+            lines[index] = Line(line.number, (*line.cells[:column], whole, *line.cells[column + 1 :]))
+    return column, {number: line.cells[column] for number, line in longer.items()}
+
+
 def _cell(text: str, seen: dict[str, Cell]) -> Cell:
     known = seen.get(text)
     if known is None:
@@ -60,15 +90,19 @@ def _cell(text: str, seen: dict[str, Cell]) -> Cell:
 
 
 def _separator(text: str) -> str:
-    """The sign that cuts most of the first rows into the same number of cells; a title above may have none of it."""
+    """The sign that cuts a row into known heads; else the one that cuts most rows into the same number of cells."""
+    known = known_heads()
+    if text.partition("\n")[0].strip('\r"') in known:  # one column: a Chinese comma in it is no separator
+        return ","
 
-    def even(sign: str) -> tuple[int, int]:
+    def even(sign: str) -> tuple[bool, int, int]:
         try:
-            rows = [len(row) for row in islice(csv.reader(io.StringIO(text[:20_000], newline=""), delimiter=sign), 20)]
+            rows = list(islice(csv.reader(io.StringIO(text[:20_000], newline=""), delimiter=sign), 20))
         except csv.Error:
-            return 0, 0
-        counts = [count for count in rows if count > 1]
+            return False, 0, 0
+        found = (sum(0 < len(one) < _LONGEST_HEAD and head_key(one) in known for one in row) for row in rows)
+        counts = [len(row) for row in rows if len(row) > 1]
         usual = max(set(counts), key=counts.count) if counts else 0
-        return counts.count(usual) if usual else 0, usual
+        return any(count > 1 for count in found), counts.count(usual) if usual else 0, usual
 
     return max(_SEPARATORS, key=even)

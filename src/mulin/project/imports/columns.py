@@ -1,0 +1,157 @@
+"""Asking which column is meant, where a row names several people or several columns could hold one field.
+
+A column that somebody chose is never asked about: only fields that still have the guessed column are.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import replace
+
+from django.utils.translation import gettext as _
+
+from mulin.project.imports.fields import Field, guess, head_key, read_heads
+from mulin.project.imports.guessing import Heads
+from mulin.project.imports.questions import Draft, Question
+from mulin.project.imports.whose import FORMER_HOMES, Owner, is_contact
+
+NONE = "none"
+_CURRENT_HOME = re.compile("^(?:现|常住|实际|居住)")
+_ANY_HOME = re.compile("(?:家庭|详细)?[住地]址")
+_FORMER_HOME = re.compile(f"(?:{FORMER_HOMES})(?:所在)?(?:地|[住地]?址)")
+
+
+def ask_about_columns(draft: Draft) -> None:
+    """Settle the column of each field for which the heads leave a choice."""
+    heads, guessed = read_heads(draft.sheet.head), guess(draft.fields, draft.sheet.head)
+    for field in draft.fields:
+        if draft.mapped.get(field.code) != guessed.get(field.code):
+            continue
+        if field.person:
+            _ask_about_subject(draft, heads, field)
+        elif field.personal and "name" in draft.mapped:
+            _ask_about_owner(draft, heads, field)
+        elif not (field.code == "door" and _ask_about_door(draft, heads, field)) and field.code in draft.mapped:
+            _ask_about_rivals(draft, field, heads.find_named(field, field.keys))
+
+
+def _ask(draft: Draft, field: Field, columns: Sequence[int], question: Question) -> None:
+    """Offer columns, each with its first value, and read the field from the chosen one."""
+    head, choices = draft.sheet.head, list(question.choices)
+    for at, column in enumerate(columns):
+        example = next((text for line in draft.sheet.lines if (text := line.cells[column].text)), "")
+        label = _("读“%(column)s”（比如 %(example)s）") % {"column": head[column], "example": example[:20]}
+        choices.insert(at, (head[column], label))
+    answer = draft.ask(replace(question, key=f"column:{field.code}", choices=tuple(choices)))
+    if answer == NONE:
+        draft.mapped.pop(field.code, None)
+    elif answer:
+        draft.mapped[field.code] = head.index(answer)
+
+
+def _find_free(draft: Draft, field: Field, columns: Sequence[int]) -> list[int]:
+    """Of some columns, those that no other field reads and that are not empty."""
+    taken = {column for code, column in draft.mapped.items() if code != field.code}
+    lines = draft.sheet.lines
+    return [one for one in columns if one not in taken and any(field.cell(line.cells[one]).text for line in lines)]
+
+
+def _differ(draft: Draft, field: Field, chosen: int, other: int) -> bool:
+    """Whether another column says anything that the chosen one does not; 1944 and 1944-03-05 say the same."""
+    pairs = ((field.cell(line.cells[chosen]).text, field.cell(line.cells[other]).text) for line in draft.sheet.lines)
+    return any(text and text not in mine and not (mine and text.startswith(mine)) for mine, text in pairs)
+
+
+def _ask_about_subject(draft: Draft, heads: Heads, field: Field) -> None:
+    chosen = draft.mapped.get(field.code)
+    if chosen is None:
+        return
+    named = [column for column, role in heads.people.roles.items() if column != chosen and not is_contact(role)]
+    others = [column for column in _find_free(draft, field, named) if _differ(draft, field, chosen, column)]
+    if others:
+        name, text = draft.sheet.head[chosen], _("一行里写着几个人，每行只登记一位。登记哪一列的人？")
+        evidence = _("从列名看，每行说的是“%(column)s”这一位。别的人要登记，请再导入一次，选那一列。") % {
+            "column": name
+        }
+        _ask(draft, field, [chosen, *others], Question("", text, (), preselected=name, evidence=evidence))
+
+
+def _ask_about_rivals(draft: Draft, field: Field, columns: Sequence[int]) -> None:
+    chosen, head = draft.mapped[field.code], draft.sheet.head
+    others = [one for one in _find_free(draft, field, columns) if one != chosen and _differ(draft, field, chosen, one)]
+    if not others or field.either:
+        return
+    # Beside 现住址, a plain 住址 is often the one on the identity card.
+    outdated = _ANY_HOME.fullmatch(head_key(head[chosen])) and any(_CURRENT_HOME.match(head[one]) for one in others)
+    text = _("有几列都可能是“%(field)s”，写的不一样。读哪一列？") % {"field": field.label}
+    _ask(draft, field, [chosen, *others], Question("", text, (), default="" if outdated else head[chosen]))
+
+
+def _ask_about_door(draft: Draft, heads: Heads, field: Field) -> bool:
+    """Ask where the only address is a household's number or the registered one; False where there is a real one."""
+    chosen, head = draft.mapped.get(field.code), draft.sheet.head
+    former = _find_free(draft, field, [column for column, key in enumerate(heads.keys) if _FORMER_HOME.fullmatch(key)])
+    none = ((NONE, _("不读门牌，新登记的人只记到社区（村）")),)
+    if chosen is None:
+        if former and field.others:
+            text = _("没有现在的住址，只有“%(column)s”。人就住在那里吗？") % {"column": head[former[0]]}
+            _ask(draft, field, former, Question("", text, none, default=NONE))
+        return True
+    numbers = heads.keys[chosen] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
+    texts = {field.cell(line.cells[chosen]).text for line in draft.sheet.lines} - {""} if numbers else set()
+    if not texts or not all(map(str.isdecimal, texts)):
+        return False
+    text = _("“%(column)s”只有一个数，像是户的编号，不是门牌。门牌读哪一列？") % {"column": head[chosen]}
+    _ask(draft, field, [*former, chosen], Question("", text, none))
+    return True
+
+
+def _ask_about_owner(draft: Draft, heads: Heads, field: Field) -> None:
+    """Read a personal field from the column of the row's person, and ask where it may be somebody else's."""
+    subject = draft.mapped["name"]
+    owners = heads.find_owners(field, subject)
+    taken = {column for code, column in draft.mapped.items() if code != field.code}
+    own = [column for column, owner in owners.items() if owner is Owner.OWN and column not in taken]
+    if own and (field.code in draft.mapped or len(heads.find_personal(field, subject)) == 1):
+        draft.mapped[field.code] = draft.mapped[field.code] if draft.mapped.get(field.code) in own else own[0]
+        _ask_about_rivals(draft, field, own)
+    elif not own:
+        if draft.mapped.get(field.code) in owners:
+            del draft.mapped[field.code]
+        unsure = _find_free(draft, field, [column for column, owner in owners.items() if owner is not Owner.OTHER])
+        neighbour = heads.people.find_neighbour(unsure[0]) if unsure else None
+        if neighbour is not None and not any(line.cells[neighbour].text for line in draft.sheet.lines):
+            draft.mapped[field.code] = unsure[0]  # nobody else stands in any row
+        elif unsure:
+            _ask(draft, field, unsure, _build_owner_question(draft, heads, field, unsure[0], owners[unsure[0]]))
+
+
+def _build_owner_question(draft: Draft, heads: Heads, field: Field, column: int, owner: Owner) -> Question:
+    head, subject = draft.sheet.head, draft.mapped["name"]
+    other = heads.people.find_neighbour(column) or 0
+    facts = {"column": head[column], "subject": head[subject], "other": head[other], "field": field.label}
+    text = _("“%(column)s”排在“%(other)s”后面，可能是那一位的。它是“%(subject)s”的%(field)s吗？") % facts
+    question = Question("", text, ((NONE, _("不读，是别人的")),))
+    shared = _is_shared(draft, column, subject, other)
+    if shared is False:
+        evidence = _("“%(other)s”是同一位的几行，这一列各不相同。") % facts
+        return replace(question, preselected=head[column], evidence=evidence)
+    if owner is Owner.EARLIER:
+        return replace(question, preselected=NONE, evidence=_("“%(subject)s”排在这一列后面。") % facts)
+    if shared and field.code in {"birth_year", "id_card"}:
+        return replace(question, evidence=_("“%(other)s”是同一位的几行，这一列都一样。") % facts)
+    return replace(question, default=head[column] if owner is Owner.LIKELY else "")
+
+
+def _is_shared(draft: Draft, column: int, subject: int, other: int) -> bool | None:
+    """Whether people beside the same other person have the same value, which is then hers. None if no rows show it."""
+    first: dict[str, tuple[str, str]] = {}
+    same = Counter[bool]()
+    for line in draft.sheet.lines:
+        beside, name, value = (line.cells[index].text for index in (other, subject, column))
+        if beside and value:
+            first_name, first_value = first.setdefault(beside, (name, value))
+            same[value == first_value] += name != first_name
+    return same[True] > same[False] if same.total() else None

@@ -1,0 +1,57 @@
+"""Asking about rows of a CSV file that have more cells than there are heads: commas without quotation marks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from django.utils.translation import gettext as _
+
+from mulin.project.imports.questions import Draft, Question
+from mulin.project.imports.states import BACK, describe_lines
+from mulin.project.spreadsheet import Cell, Line
+
+JOIN, APART = "join", "apart"
+SHOWN = 60
+FREE_TEXT = {"words", "title", "where"}  # a comma may as well stand in these, and shift the columns behind them
+
+
+def ask_about_commas(draft: Draft) -> None:
+    """Ask whether the cells behind the last column belong to it. The reader has joined them, so nothing is cut off."""
+    sheet = draft.sheet
+    lines = [line for line in sheet.lines if line.number in sheet.overflow]
+    if not lines or sheet.overflow_head not in sheet.head:
+        return
+    column = sheet.head.index(sheet.overflow_head)
+    fields = {index: code for code, index in draft.mapped.items()}
+    chosen = max(fields, default=0) > column  # somebody reads one of the cells behind it as a column of its own
+    answer = APART if chosen else draft.ask(_build_question(draft, lines, column))
+    if answer == APART:
+        rows = (_with_cell(line, column, sheet.overflow.get(line.number)) for line in sheet.lines)
+        draft.sheet = replace(sheet, lines=tuple(rows))
+    else:
+        draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *[""] * (len(sheet.head) - column - 1)))
+    for line in lines if answer == BACK else ():
+        said = _("这一行的格子比列名多，多半是内容里有逗号。请核对每一格是不是在自己的列里。")
+        draft.send_back(line.number, fields.get(column, ""), said)
+
+
+def _with_cell(line: Line, column: int, cell: Cell | None) -> Line:
+    return line if cell is None else Line(line.number, (*line.cells[:column], cell, *line.cells[column + 1 :]))
+
+
+def _build_question(draft: Draft, lines: list[Line], column: int) -> Question:
+    facts = {
+        "lines": describe_lines([line.number for line in lines]),
+        "column": draft.sheet.overflow_head,
+        "whole": lines[0].cells[column].text[:SHOWN],
+        "first": draft.sheet.overflow[lines[0].number].text[:SHOWN],
+    }
+    choices = (
+        (JOIN, _("连同逗号都算“%(column)s”：%(whole)s") % facts),
+        (APART, _("多出来的是别的东西，不读。“%(column)s”只是：%(first)s") % facts),
+        (BACK, _("逗号在前面的列里，把这些行退回来")),
+    )
+    text = _("%(lines)s的格子比列名多，多半是“%(column)s”里有逗号，又没有加引号。多出来的怎么读？") % facts
+    harmless = column not in draft.mapped.values() and not FREE_TEXT & draft.mapped.keys()
+    # Not remembered: in the next file the commas may stand in another column.
+    return Question("commas", text, choices, default=JOIN if harmless else "", remember=False)

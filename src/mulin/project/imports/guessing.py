@@ -1,0 +1,84 @@
+"""Guessing from the heads alone which column holds which field. `columns.py` asks where that is not enough."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import TYPE_CHECKING
+
+from mulin.project.imports.whose import ASIDE, HEAD, Owner, People, is_anothers, is_contact, is_family, is_subject
+
+if TYPE_CHECKING:
+    from mulin.project.imports.fields import Field
+
+
+class Heads:
+    """The heads of a sheet. `keys` are their forms for comparing, empty for a column that is not to be guessed."""
+
+    def __init__(self, names: Sequence[str], keys: Sequence[str]) -> None:
+        self.names, self.keys, self.people = names, keys, People(names, keys)
+
+    def find_named(self, field: Field, wanted: Collection[str]) -> list[int]:
+        """The columns with one of these names, but for those that say they are somebody else's."""
+        columns = (index for index, key in enumerate(self.keys) if key in wanted)
+        return [index for index in columns if not is_anothers(self.names, index, field.others)]
+
+    def find_owners(self, field: Field, subject: int) -> dict[int, Owner]:
+        """Every column that may hold a personal field, the likeliest first, with whose it is."""
+        owners = {}
+        for column in range(len(self.keys)):
+            if (role := self.people.find_role(column, field.keys)) is not None:
+                owner = self.people.find_owner(column, role, subject=subject, telephone=field.code == "phone")
+                # The rows may be about the relative herself, if her column was chosen.
+                hers = self.people.find_neighbour(column) == subject and not ASIDE.search(self.names[column])
+                anothers = not role and not hers and is_anothers(self.names, column, field.others)
+                owners[column] = Owner.OTHER if anothers else owner
+        return dict(sorted(owners.items(), key=lambda item: self._rank(field, *item)))
+
+    def _rank(self, field: Field, column: int, owner: Owner) -> tuple[int, int]:
+        key = self.keys[column]
+        return owner.value, field.keys.index(key) if key in field.keys else len(field.keys)
+
+    def find_personal(self, field: Field, subject: int) -> list[int]:
+        """The columns that hold a personal field of the people in the column `subject`; several if they are alike."""
+        owners = self.find_owners(field, subject).items()
+        ranks = {column: self._rank(field, column, one) for column, one in owners if one in {Owner.OWN, Owner.LIKELY}}
+        best = min(ranks.values(), default=None)
+        return self._prefer_plain([column for column, rank in ranks.items() if rank == best])
+
+    def _prefer_plain(self, columns: list[int]) -> list[int]:
+        plain = [index for index in columns if all("填" in aside for aside in ASIDE.findall(self.names[index]))]
+        return plain if len(plain) == 1 else columns
+
+    def _find_by_name(self, field: Field, names: Sequence[str], taken: Collection[int]) -> list[int]:
+        for wanted in [names] if field.alone else [(name,) for name in names]:
+            if columns := [index for index in self.find_named(field, wanted) if index not in taken]:
+                return self._prefer_plain(columns)
+        return []
+
+    def _find_subject(self, columns: list[int]) -> list[int]:
+        """The columns that may name the person of a row. A row with her and a household's head may be about either."""
+        roles = self.people.roles
+        subjects = [column for column, role in roles.items() if is_subject(role)]
+        if columns:
+            return [*columns, *subjects] if all(self.keys[column].startswith(HEAD) for column in columns) else columns
+        unknown = [column for column, role in roles.items() if role and not is_family(role) and not is_contact(role)]
+        return subjects or unknown
+
+    def find_columns(self, fields: Sequence[Field]) -> dict[str, list[int]]:
+        """The columns that are called like each field; several where nothing in their heads decides between them."""
+        found: dict[str, list[int]] = {}
+        taken: set[int] = set()
+        for field in fields:
+            if field.personal and len(found.get("name", ())) == 1:
+                columns = [column for column in self.find_personal(field, found["name"][0]) if column not in taken]
+            else:
+                columns = self._find_by_name(field, field.keys, taken)
+            if columns := self._find_subject(columns) if field.person else columns:
+                found[field.code] = columns
+                taken.update(columns)
+        for field in fields:
+            absent = field.code not in found and field.instead not in found
+            if absent and (columns := self._find_by_name(field, field.last_resort, taken)):
+                found[field.code] = columns
+                taken.update(columns)
+        return {field.code: found[field.code] for field in fields if field.code in found}
