@@ -84,7 +84,7 @@ def _messages(args: argparse.Namespace) -> int:
         print(f"退回的都在 {args.rejects}，改好以后可以再导入。")
     if outcome.source and outcome.new:
         print(f"选错了文件：mulin import undo {outcome.source.uuid}")
-    return 0
+    return 0 if outcome.new or outcome.known else 1
 
 
 def parser() -> argparse.ArgumentParser:

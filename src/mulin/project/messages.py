@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
 
@@ -16,10 +16,11 @@ from mulin.core.csv_export import as_csv
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.project.imports import console, history, memory
-from mulin.project.imports.fields import VOICES, doubted, guess, unused
+from mulin.project.imports.fields import VOICES, doubted, guess
 from mulin.project.imports.lists import KINDS, ask_questions, bring_in
 from mulin.project.imports.models import Import
-from mulin.project.imports.plan import Plan
+from mulin.project.imports.plan import FIRST_ROWS, Plan
+from mulin.project.imports.readings import describe_values
 from mulin.project.spreadsheet import ALL_BYTES, BadTable, Sheet, read
 
 BATCH, EVERY_ROW = 200, 1_000_000
@@ -104,9 +105,13 @@ def run(
     console.require_answers(draft)
     choices = last.updated(found.head, mapped, draft)
     found, mapped = draft.sheet, draft.mapped
-    outcome = Outcome(unread=unused(found, mapped), told=[*found.told, *kind.remarks(found, mapped)])
+    outcome = Outcome(unread=draft.unread_columns, told=[*found.told, *kind.remarks(found, mapped)])
+    first = found if dry else found.part(0, FIRST_ROWS)
+    plan = kind.make(by=by, now=now, community=place).check(first, mapped)
+    readings = describe_values(kind.code, draft, plan)
+    outcome.told += console.describe_readings(readings if dry else replace(readings, figures=[]))
     if dry:
-        _add(outcome, kind.make(by=by, now=now, community=place).check(found, mapped), found)
+        _add(outcome, plan, found)
         return outcome
     source = history.begin(kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices)
     history.finish(source)  # each batch is complete: what a run that was broken off brought in can be undone too

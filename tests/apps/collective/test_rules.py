@@ -13,6 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from mulin.apps.collective.rules import law, measures, rent, sharing
+from mulin.core import typed
 from mulin.core.refusals import Refusal
 from mulin.project.imports import collective_words
 
@@ -92,19 +93,23 @@ def test_a_sum_is_shared_to_the_fen_and_the_largest_remainders_get_the_rest(fen,
 KINDS = {"机动地": "land", "机耕路": "other", "机房": "building", "地下车库": "parking", "停车场地": "parking"}
 
 
+def fen(text):
+    return typed.read_sum(text).hundredths
+
+
 @pytest.mark.parametrize(
     ("read", "text", "meant"),
     [
         (measures.area, "３．５ 亩", 233_333),
         (measures.area, "1,200.5㎡", 120_050),
         (measures.area, "1.2万平方米", 1_200_000),
-        (measures.fen, "1.2万元", 1_200_000),
-        (measures.fen, "0", 0),
+        (fen, "1.2万元", 1_200_000),
+        (fen, "0", 0),
         (lambda head: measures.yearly("1200", head), "年租金（按季支付）", 120_000),
         (lambda head: measures.yearly("1200", head), "2026年月租金", 1_440_000),
         (lambda head: measures.yearly("1200", head), "第一年租金", 120_000),
-        (measures.area_unit, "面积（万平方米）", None),
-        (measures.area_unit, "1.2万平方米", 1),
+        (typed.find_area_unit, "面积（万平方米）", "万平方米"),
+        (typed.find_area_unit, "1.2万平方米", "平方米"),
         (measures.rise, "5% every 3 years", (500, 3)),
         (measures.stake, "7.5股", 750),
         *((lambda text: collective_words.kind(text, ""), *one) for one in KINDS.items()),
@@ -123,7 +128,7 @@ def test_what_is_clear_is_read(read, text, meant):
     ("read", "text"),
     [
         *((measures.area, text) for text in ("3.5", "两三亩", "3-5亩", "12,5亩", "1 200平方米")),
-        *((measures.fen, text) for text in ("1.200", "-5", "1234,56", "1e5")),
+        *((fen, text) for text in ("1.200", "-5", "1234,56", "1e5")),
         (measures.rise, "0.05"),
         (measures.stake, "0"),
         *((collective_words.found, text) for text in ("非公开招标", "未通过平台")),

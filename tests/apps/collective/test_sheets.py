@@ -9,9 +9,6 @@ from mulin.apps.collective.models import Asset, Contract, Stake
 from mulin.core.csv_export import as_xlsx
 from mulin.core.people.actions import add_person
 from mulin.project.imports import undoing
-from mulin.project.imports.fields import guess
-from mulin.project.imports.lists import KINDS
-from mulin.project.spreadsheet import read
 from tests.apps.collective.village import ASSETS, acting, file
 
 pytestmark = pytest.mark.usefixtures("_verified")
@@ -51,13 +48,11 @@ def test_a_bare_area_beside_both_units_is_asked_about(village, head):
     assert list(Asset.objects.filter(code="").order_by("pk").values_list("area", flat=True)) == [2000_00, 500_00]
 
 
-@pytest.mark.parametrize(("total", "said"), [("117.05", ""), ("117.5", "4,500.00"), ('"1,170,500.01元"', "差 0.01")])
-def test_a_total_that_is_not_the_sum_is_said_with_the_difference(village, total, said):
-    data = f"{ASSETS}合计,,,,{total},,,\n"
-    sheet = read(data.encode())
-    remarks = KINDS["assets"].remarks(sheet, guess(KINDS["assets"].fields, sheet.head))
-    assert [said in one for one in remarks] == ([True] if said else [])
-    assert not village.bring("assets", data).problems
+@pytest.mark.parametrize(("total", "said"), [("117.05", ""), ("117.5", "差 4,500 元"), ('"1,170,500.01元"', "差 0.01")])
+def test_a_total_that_is_not_the_sum_is_asked_about_with_the_difference(village, total, said):
+    plan = village.bring("assets", f"{ASSETS}合计,,,,{total},,,\n")
+    assert [said in one.text for one in plan.questions] == ([True] if said else [])
+    assert (plan.problems, plan.same) == ([], 0 if said else 10)
 
 
 def test_a_unit_in_the_title_holds_for_sums_without_one(village):

@@ -9,12 +9,13 @@ from mulin.project.imports import history, undoing
 from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, ask_questions, bring_in
 from mulin.project.imports.models import Import
+from mulin.project.imports.returned import without_reasons
 from mulin.project.spreadsheet import read
 
 
 def ask(code, text, answers=None, *, columns=None, community=None, by=SYSTEM):
     """The draft of a list, with those answers by key; `columns` are chosen ones, by field."""
-    sheet, kind = read(text.encode()), KINDS[code]
+    sheet, kind = without_reasons(read(text if isinstance(text, bytes) else text.encode())), KINDS[code]
     mapped = guess(kind.fields, sheet.head) | (columns or {})
     return ask_questions(kind, sheet, mapped, by=by, community=community, given=answers)
 
@@ -24,7 +25,7 @@ def bring(code, text, answers=None, *, community=None, by=SYSTEM):
     draft, how = ask(code, text, answers, community=community, by=by), {"by": by, "now": timezone.now()}
     assert draft.open_questions == []
     assert set(answers or ()) <= set(draft.asked)
-    source = history.begin(kind=code, name="名单.csv", data=text.encode(), **how)
+    source = history.begin(kind=code, name="名单.csv", data=b"", **how)
     plan = bring_in(KINDS[code], draft.sheet, draft.mapped, community=community, leave_out=True, source=source, **how)
     history.finish(source)
     return (plan.new, plan.changed, plan.same, *(one.what for one in plan.problems))

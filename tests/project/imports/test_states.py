@@ -9,6 +9,8 @@ from tests.project.imports.answering import ask
 FIRST = {"books": "书名", "voices": "内容", "contracts": "承租方"}
 PEOPLE = {"people", "helpers", "homes", "stakes", "logins"}
 
+pytestmark = pytest.mark.django_db  # a list of assets is compared with the stored ones
+
 
 def ask_column(kind, head, *cells, answers=None):
     first = FIRST.get(kind, "姓名" if kind in PEOPLE else "名称")

@@ -1,208 +1,46 @@
-"""The accountant's sheets: a collective's assets, the contracts signed before, and its members with their stakes."""
+"""The accountant's lists of the contracts signed before, and of a collective's members with their stakes."""
 
 from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable
-from copy import copy
-from datetime import date, datetime
-from functools import cache
-from typing import Any
+from collections.abc import Iterable
+from datetime import date
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective import wording
 from mulin.apps.collective.actions import assets, contracts, members
 from mulin.apps.collective.models import Asset, Books, Contract, Stake
-from mulin.apps.collective.policies import VERB
 from mulin.apps.collective.rules import measures
 from mulin.core import gate, typed
-from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
-from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key, tidy
 from mulin.core.places.queries import community_path
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, at_most, need
+from mulin.core.refusals import Refusal, need
 from mulin.project.imports import collective_words as words
-from mulin.project.imports import totals
-from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.fields import ASSETS, CONTRACTS, STAKES, Field, Mapped
+from mulin.project.imports.collective_books import BooksListImport, clean_text, read_if_filled
+from mulin.project.imports.fields import CONTRACTS, STAKES, Mapped, head_key
 from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
+from mulin.project.imports.plan import Plan, Progress, Row
+from mulin.project.imports.quantities import unit_code
+from mulin.project.imports.questions import Draft, Question
 from mulin.project.spreadsheet import Sheet
 
-NAMED = 10
-SUMS: dict[str, tuple[Callable[[str, str], int], Callable[[int], str]]] = {
-    "fen": (measures.fen, wording.yuan),
-    "yearly": (measures.fen, wording.yuan),
-    "shares": (lambda text, _head: measures.stake(text), wording.shares),
-}
+ENDED = "导入时已经结束"  # stored as the contract's reason; the sheet's own remark may be private
+KEPT_DIGITS = 15  # of a number in a spreadsheet
 
 
-def _head(sheet: Sheet, code: str, column: int) -> str:
-    """The head of a column; for money without a unit, with the one that stands above the list (单位：万元)."""
-    head, unit = sheet.head[column], re.search("[万千]元", sheet.title)
-    return f"{head}（{unit[0]}）" if unit and code in {"fen", "yearly"} and "元" not in head else head
+def read_asset_names(draft: Draft) -> None:
+    """Give each contract the names beside the numbers of its assets: several forms may have a number 1."""
+    columns = [at for at, head in enumerate(draft.sheet.head) if head_key(head) == "资产名称"]
+    if columns and columns[0] not in draft.mapped.values():
+        for line in draft.sheet.lines:
+            draft.set_text(line.number, "asset_names", line.cells[columns[0]].text)
 
 
-def remarks(whole: Sheet, mapped: Mapped) -> list[str]:
-    """A unit that was taken from the title, and totals that are not the sum of their lines."""
-    sheet, said = totals.apart(whole), []
-    for code in mapped.keys() & SUMS.keys():
-        (read, say), head = SUMS[code], _head(sheet, code, mapped[code])
-        if head != sheet.head[mapped[code]]:
-            said.append(_("表头上写着金额的单位，这一列按“%(head)s”读。") % {"head": head})
-        said += totals.differences(sheet, mapped[code], lambda text, r=read, h=head: r(text, h), say)  # type: ignore[misc]
-    return said
-
-
-def _short(text: str, most: int) -> str:
-    return at_most(tidy(text), most)
-
-
-def _unless_empty(row: Row, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
-    return row.read(code, otherwise, read, row.text(code), *more) if row.text(code) else otherwise
-
-
-class _OfBooks:
-    """A list whose rows belong to some group's books: the one a row names, or the only one of its village."""
-
-    fields: tuple[Field, ...]
-
-    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self.by, self.now, self.today, self.community = by, now, local_day(now), community
-        self.atlas = Atlas(doors=self.fields is STAKES)
-        self.all = list(Books.objects.select_related("group", "thread").order_by("pk"))
-        self.heads: dict[str, str] = {}
-        self.day = cache(typed.day)  # many contracts begin and end on the same days
-        self._books: dict[str, Books] = {}
-
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
-        """Every mistake of the list."""
-        self.heads = {code: _head(sheet, code, index) for code, index in mapped.items()}
-        return walk(totals.apart(sheet), self.fields, mapped, self._take, progress)
-
-    def _take(self, row: Row) -> str:
-        text = tidy(row.text("owner"))
-        if text not in self._books:
-            self._books[text] = self._owner(text)
-        return self.take(row, self._books[text])
-
-    def take(self, row: Row, books: Books) -> str:
-        """Read one row."""
-        raise NotImplementedError
-
-    def _owner(self, text: str) -> Books:
-        found = [one for one in self.all if text and one.group.name_key == name_key(text)]
-        if not found:
-            place = self.atlas.called(text) if text else self.community
-            near = [one for one in self.all if place and one.place_path.startswith(place.path)]
-            if not text and place is None:
-                near = [one for one in self.all if self.by.can(VERB, one.place_path)]
-            found = near
-        if not found:
-            raise Wrong("owner", _("这里还没有开始记账。请先在“集体资产”里给这个组织开始记账，名字要写得一样。"))
-        if len(found) > 1:
-            raise Wrong("owner", _("看不出是哪个组织的。请加一列“所属组织”写上全名，或者在下面选一个村。"))
-        if self.by.ref != SYSTEM.ref and not self.by.can(VERB, found[0].place_path):
-            raise Wrong("owner", _("%(name)s不归您登记。") % {"name": found[0].group.title})
-        return found[0]
-
-
-class AssetsImport(_OfBooks):
-    """An asset is known by its code, else by its name. An empty cell leaves what is there."""
-
-    fields = ASSETS
-
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
-        """Every mistake, and the assets that a whole list no longer has."""
-        self.lists: dict[Books, assets.Inventory] = {}
-        self.rows: dict[Books, list[Asset]] = defaultdict(list)
-        self.seen: set[object] = set()
-        cells = [line.cells[mapped["area"]].text for line in sheet.lines] if "area" in mapped else []
-        units = {unit for text in set(cells) if (unit := measures.area_unit(text))}
-        named = measures.area_unit(sheet.head[mapped["area"]]) if cells else None
-        self.unit = named if units <= {named} else None  # beside another unit a bare figure is in doubt
-        plan = super().check(sheet, mapped, progress)
-        self.missing = {
-            books: [one for one in known.rows if one.pk not in self.seen and one.state != Asset.State.GONE]
-            for books, known in self.lists.items()
-            if not sheet.partial
-        }
-        if lacking := [one.name for some in self.missing.values() for one in some]:
-            said = _("原来的 %(n)s 项不在这份表上：%(names)s。它们不会被删掉，存好以后请说明去向。")
-            names = _("、").join(lacking[:NAMED]) + ("…" if lacking[NAMED:] else "")
-            plan.notes.append(said % {"n": len(lacking), "names": names})
-        if len(units | ({named} if named else set())) > 1:
-            plan.notes.append(_("面积有的写亩，有的写平方米。写了单位的照单位算，以后两种都显示；没写单位的会退给您。"))
-        return plan
-
-    def take(self, row: Row, books: Books) -> str:
-        """Read one row."""
-        said = {
-            code: row.read(code, "", _short, row.text(code), most)
-            for code, most in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40))
-        }
-        if books not in self.lists:
-            self.lists[books] = assets.Inventory(books)
-        known = row.read("name", None, self.lists[books].known, said["code"], said["name"], said["where"])
-        mark = known.pk if known else (books.pk, name_key(said["code"]) or name_key(f"{said['name']}@{said['where']}"))
-        if mark in self.seen:
-            row.faults.setdefault("name", _("和前面一行重复了。"))
-        self.seen.add(mark)
-        unit = measures.area_unit(row.text("unit")) or self.unit
-        facts = said | {
-            "kind": _unless_empty(row, "kind", "", words.kind, said["name"]),
-            "state": _unless_empty(row, "state", "", words.state),
-            "area": _unless_empty(row, "area", None, measures.area, unit),
-            "fen": _unless_empty(row, "fen", None, measures.fen, self.heads.get("fen", "")),
-        }
-        if row.faults:
-            return ""
-        given = {name: value for name, value in facts.items() if value not in (None, "")}
-        if known is None:
-            self.rows[books].append(Asset(**given))
-            return "new"
-        after = _changed(row, known, given)
-        if row.changes:
-            self.rows[books].append(after)
-        return "changed" if row.changes else "same"
-
-    def write(self, journal: Journal) -> None:
-        """Write what was checked."""
-        for books in self.lists:
-            rows, missing = self.rows[books], self.missing.get(books, [])
-            journal.changing(Asset, [row.pk for row in (*rows, *missing) if row.pk])
-            assets.list_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
-            journal.made(rows)
-
-
-def _changed(row: Row, known: Asset, given: dict[str, Any]) -> Asset:
-    """The asset as the row says; each difference is noted."""
-    after = copy(known)
-    for name, value in given.items():
-        if name != "state" or known.state != Asset.State.GONE or not known.note:  # the keeper's word stands
-            setattr(after, name, value)
-    for field in ASSETS:
-        if field.code in given:
-            row.change(known.name, field.label, _shown(known, field.code), _shown(after, field.code))
-    if known.missing_on:
-        row.change(known.name, _("使用情况"), _("会计的新表上没有了"), _("还在，照旧"))
-        after.missing_on = None
-    return after
-
-
-def _shown(row: Asset, name: str) -> str:
-    value = getattr(row, name)
-    ways: dict[str, Any] = {"area": wording.area, "fen": wording.yuan, "kind": Asset.Kind, "state": Asset.State}
-    shown = ways.get(name)
-    said = shown(value) if shown and value else value or ""
-    return str(getattr(said, "label", said))
-
-
-class ContractsImport(_OfBooks):
+class ContractsImport(BooksListImport):
     """Contracts signed before the books began. One that is there is known by assets, tenant and first day."""
 
     fields = CONTRACTS
@@ -212,23 +50,55 @@ class ContractsImport(_OfBooks):
         """Every mistake of the list."""
         self.lists: dict[Books, tuple[assets.Inventory, contracts.Lettings]] = {}
         self.rows: dict[Books, list[contracts.Written]] = defaultdict(list)
+        self.heads = {code: sheet.head[index] for code, index in mapped.items()}
+        ended = Contract.objects.filter(state=Contract.State.DROPPED, why=ENDED)
+        self.ended = set(ended.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
         return super().check(sheet, mapped, progress)
 
+    def _term(self, row: Row) -> tuple[date, date]:
+        """The first and the last day, from their own columns or from one cell that holds both."""
+        if row.text("term") and not (row.text("starts_on") and row.text("ends_on")):
+            first, last = row.read("term", (date.min, date.min), typed.read_term, row.text("term"))
+            if "term" not in row.faults:
+                row.values["term"] = wording.span(first, last)
+                for code, day in (("starts_on", first), ("ends_on", last)):
+                    if read_if_filled(row, code, day, self.day) != day:
+                        row.faults[code] = _("和“租期”里写的不是同一天。")
+            return first, last
+        for code in ("starts_on", "ends_on"):
+            if not row.text(code):
+                row.faults.setdefault(code if code in self.heads else "term", _("不能空着。"))
+        return read_if_filled(row, "starts_on", date.min, self.day), read_if_filled(row, "ends_on", date.min, self.day)
+
+    def _end(self, row: Row, one: Contract) -> None:
+        """Make it a contract that has ended. Without a last day that has come, it is recorded as no longer in force."""
+        one.why = ENDED
+        if row.text("ended_on"):
+            last = row.read("ends_on", one.ends_on, self.day, row.text("ended_on"))
+            row.values["ends_on"] = one.ends_on = min(last, one.ends_on)
+        elif one.ends_on > self.today:
+            one.state, row.values["ends_on"] = Contract.State.DROPPED, _("已经结束，不收租金")
+
     def _contract(self, row: Row) -> Contract:
-        households = _unless_empty(row, "ground", False, words.households)
-        rise, years = _unless_empty(row, "rise", (0, 1), measures.rise)
+        households = read_if_filled(row, "ground", False, words.households)
+        if row.text("ground"):
+            row.values["ground"] = Contract.Ground.HOUSEHOLDS if households else _("租赁")
+        rise, years = read_if_filled(row, "rise", (0, 1), _read_rise, self.heads.get("rise", ""))
+        starts_on, ends_on = self._term(row)
         if not (households or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能空着。"))
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if households else Contract.Ground.BEFORE,
-            code=row.read("code", "", _short, row.text("code"), 40),
-            tenant=row.read("tenant", "", _short, row.text("tenant"), 80),
-            starts_on=row.read("starts_on", date.min, self.day, row.text("starts_on")),
-            ends_on=row.read("ends_on", date.min, self.day, row.text("ends_on")),
-            signed_on=_unless_empty(row, "signed_on", None, self.day),
-            yearly=_unless_empty(row, "yearly", 0, measures.yearly, self.heads.get("yearly", "")),
-            months=_unless_empty(row, "months", 12, words.months),
-            found=_unless_empty(row, "found", "", words.found),
+            code=row.read("code", "", clean_text, row.text("code"), 40),
+            tenant=row.read("tenant", "", clean_text, row.text("tenant"), 80),
+            starts_on=starts_on,
+            ends_on=ends_on,
+            signed_on=read_if_filled(row, "signed_on", None, self.day),
+            yearly=read_if_filled(
+                row, "yearly", 0, measures.yearly, self.heads.get("yearly", ""), row.text(unit_code("yearly"))
+            ),
+            months=read_if_filled(row, "months", 12, words.months),
+            found=read_if_filled(row, "found", "", words.found),
             rise=rise,
             rise_years=years,
         )
@@ -238,14 +108,22 @@ class ContractsImport(_OfBooks):
         if books not in self.lists:
             self.lists[books] = assets.Inventory(books), contracts.Lettings(books, self.today)
         inventory, lettings = self.lists[books]
-        let: list[Asset] = row.read("assets", [], _let, row.text("assets"), inventory)
+        let: list[Asset] = row.read("assets", [], _find_assets, row.text("assets"), row.text("asset_names"), inventory)
         one = self._contract(row)
-        through = _unless_empty(row, "paid_through", None, self.day)
+        through = read_if_filled(row, "paid_through", None, self.day)
+        if row.text("ended") and not row.faults:
+            self._end(row, one)
         if row.faults:
             return ""
+        key = (let[0].pk, one.tenant, one.starts_on, one.ends_on, one.yearly)
+        if one.state == Contract.State.DROPPED and key in self.ended:
+            return "same"
         for there in lettings.of[let[0].pk]:
             if (there.starts_on, name_key(there.tenant)) == (one.starts_on, name_key(one.tenant)):
                 need(there.pk, _("和前面一行重复了。"))
+                running = one.why and not there.why and there.ends_on > min(one.ends_on, self.today)
+                said = _("这份合同已经登记为 %(number)s，还在履行。要终止，请到这份合同的页面上办。")
+                need(not running, said % {"number": there.thread.number})
                 same = all(getattr(there, name) == getattr(one, name) for name in self.TERMS[bool(there.why) :])
                 said = _(
                     "这份合同已经登记为 %(number)s，条款和这一行不一样。合同不能用表格改：请核对，或者先把那份作废。"
@@ -257,12 +135,32 @@ class ContractsImport(_OfBooks):
         if not row.faults:
             lettings.admit(one, let)
             self.rows[books].append((one, let))
+            self.ended |= {key} if one.state == Contract.State.DROPPED else set()
         return "new"
 
     def write(self, journal: Journal) -> None:
         """Write what was checked."""
         for books, rows in self.rows.items():
             journal.made(contracts.write(books=books, contracts=rows, by=self.by, now=self.now))
+
+
+def _read_rise(text: str, head: str) -> tuple[int, int]:
+    """A rise; under a head with a percent sign a bare 5 is 5%, while 0.05 stays in doubt."""
+    bare = re.search("[%％]", head) and re.fullmatch(r"[1-9]\d?(\.\d+)?", text)
+    return measures.rise(f"{text}%" if bare else text)
+
+
+def _find_assets(text: str, names: str, inventory: assets.Inventory) -> list[Asset]:
+    """The assets of a contract. A name beside a row number counts for more: the number may be that of another form."""
+    pairs = (
+        zip(text.split("\n"), names.split("\n"), strict=True) if text.count("\n") == names.count("\n") else [(text, "")]
+    )
+    found: list[Asset] = []
+    for code, name in pairs:
+        called = inventory.called(name) if code.isdecimal() or inventory.coded(code)[1:] else []
+        called = [asset for asset in called if name_key(asset.code) == name_key(code)] or called
+        found += called if len(called) == 1 else _let(code, inventory) if code.strip() else []
+    return list(dict.fromkeys(found))
 
 
 def _let(text: str, inventory: assets.Inventory) -> list[Asset]:
@@ -275,7 +173,36 @@ def _let(text: str, inventory: assets.Inventory) -> list[Asset]:
         raise
 
 
-class StakesImport(_OfBooks):
+def _passes_luhn(digits: str) -> bool:
+    """Whether the check digit of a bank card is right."""
+    return sum(sum(divmod(int(digit) * (1 + at % 2), 10)) for at, digit in enumerate(reversed(digits))) % 10 == 0
+
+
+def ask_about_rounded_accounts(draft: Draft) -> None:
+    """Ask about accounts that end in noughts from the 16th digit on: a spreadsheet may have rounded them."""
+    written = {line.number: draft.row_text(line, "account") for line in draft.sheet.lines}
+    long = {line: text for line, text in written.items() if text.isdecimal() and len(text) > KEPT_DIGITS}
+    noughts = {line: text for line, text in long.items() if not text[KEPT_DIGITS:].strip("0")}
+    # One card in ten ends in one nought of its own.
+    lines = [
+        line
+        for line, text in noughts.items()
+        if text[KEPT_DIGITS + 2 :] or (len(noughts) == len(long) and not _passes_luhn(text))
+    ]
+    if not lines:
+        return
+    why = _("表格软件只留 15 位数字，后面的会变成 0。请对着存折或银行卡核对。")
+    text = _("有 %(n)s 行的银行账号最后几位都是 0（第一处在第 %(line)s 行），可能不对。这些行怎么办？")
+    choices = (("back", _("退回来核对")), ("keep", _("核对过了，账号就是这样")))
+    question = Question(
+        "rounded:account", text % {"n": len(lines), "line": lines[0]}, choices, "back", why, remember=False
+    )
+    if draft.ask(question) == "back":
+        for line in lines:
+            draft.send_back(line, "account", why)
+
+
+class StakesImport(BooksListImport):
     """Members, who have to be registered residents. A stake that is there is not changed by a sheet."""
 
     fields = STAKES
@@ -294,7 +221,10 @@ class StakesImport(_OfBooks):
         home = self.atlas.by_path[community_path(books.place_path)]
         if row.text("community"):
             home = self.atlas.community(tidy(row.text("community")), "community")
-        path = self.atlas.home(home, row.text("door"), "door").path if row.text("door") else home.path
+        path = home.path
+        if row.text("door"):
+            row.values["door"] = door = self.atlas.home(home, row.text("door"), "door")
+            path = door.path
         found = [one for one in self.people.get(name_key(row.text("name")), ()) if one.place_path.startswith(path)]
         need(found, _("那里没有登记这位居民。请先登记；住在别的社区的，写上现住社区，由街道办导入。"))
         need(len(found) == 1, _("同名的不止一位，请写门牌。"))
@@ -305,8 +235,8 @@ class StakesImport(_OfBooks):
         person = row.read("name", None, self._who, row, books)
         stake = Stake(
             shares=row.read("shares", 0, measures.stake, row.text("shares")),
-            starts_on=_unless_empty(row, "starts_on", books.opened_on, self.day),
-            why=row.read("why", "", _short, row.text("why"), 120) or "成员名册",
+            starts_on=read_if_filled(row, "starts_on", books.opened_on, self.day),
+            why=row.read("why", "", clean_text, row.text("why"), 120) or "成员名册",
             account=row.read("account", "", members.account_number, row.text("account")),
         )
         if row.faults or person is None:

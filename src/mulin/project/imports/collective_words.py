@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
+from itertools import chain
 from typing import TypeVar
 
 from django.utils.translation import gettext as _
@@ -22,17 +23,19 @@ _KINDS = {  # the first that fits: 商铺用房 is a shop
     Kind.ADVERT: "广告",
     Kind.POND: "塘|水面|水库|水域",
     Kind.INVESTMENT: "投资|股权|入股",
-    Kind.MACHINE: "机|设备|车辆|器具",
+    Kind.MACHINE: "机[器械具电]|农机|设备|车辆|器具",
     Kind.BUILDING: "房|楼|仓库|建筑",
-    Kind.LAND: "地|田|林|园",
+    Kind.LAND: "[土耕林草园荒场用基]地|农田|[果茶菜桑竹]园",
     Kind.OTHER: "其他|其它|设施|无形",
 }
-_ENDINGS = {  # these say what a thing is whatever stands before them: 机动地 is land, 机耕路 a road
-    Kind.LAND: "(?<!场)[地田]$",
-    Kind.PARKING: "车库$",
-    Kind.BUILDING: "机[房库]$",
-    Kind.OTHER: "[路桥渠]$",
+_ENDINGS = {  # the last word says what a thing is: 机动地 is land, 地磅 a machine, 机耕路 a road. The first that fits.
+    Kind.OTHER: "[路桥渠井灯网道墙坝闸沟亭畜牛羊]|[林苗树]木|公园|球场|广场|设施|家具|桌椅|软件",
+    Kind.PARKING: "车库|车位|停车场",
+    Kind.BUILDING: "机[房库]|幼儿园|[酒饭]店|学校|小学|[敬养]老院|卫生[室院站]|[礼食祠]堂|[宾场]馆|中心|车间|宿舍|厂",
+    Kind.MACHINE: "[机器车泵磅仪]|设备|电站|电脑|空调|工具|机械",
+    Kind.LAND: "(?<!场)[地田]|[山林滩]|[果茶菜桑竹]园",
 }
+_CLASS_ENDING = re.compile(r"[(（].*|(?:类|资产|资源|等)+$")
 _BROAD = "(?:非?经营性|资源性|固定|公益性)(?:资产)?"  # the accountant's classes, which do not say what a thing is
 USES = {  # the words for an asset that is gone are in `state_words.py`
     State.IDLE: "闲置|空置|空闲|未出租|待租|未使用",
@@ -68,7 +71,10 @@ def _one_of(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Cod
 def kind(text: str, name: str) -> str:
     """What an asset is; where the sheet gives only a class of the accounts, by the end of its name."""
     said = name_key(name)[-3:] if re.fullmatch(_BROAD, name_key(text)) else name_key(text)
-    found = next((code.value for code, pattern in (*_ENDINGS.items(), *_KINDS.items()) if re.search(pattern, said)), "")
+    last = _CLASS_ENDING.sub("", said[:40])
+    endings = (code for code, pattern in _ENDINGS.items() if re.search(f"(?:{pattern})$", last))
+    anywhere = (code for code, pattern in _KINDS.items() if re.search(pattern, said))
+    found = next((code.value for code in chain(endings, anywhere)), "")
     return found or _one_of(text, {code.value: pattern for code, pattern in _KINDS.items()}, Kind.choices)
 
 

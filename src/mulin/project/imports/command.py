@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -15,10 +15,14 @@ from mulin.project.ready import prepare
 from mulin.project.spreadsheet import BadTable
 
 if TYPE_CHECKING:
+    from mulin.core.places.models import Place
+    from mulin.project.imports.lists import Kind
     from mulin.project.imports.memory import Memory
     from mulin.project.imports.models import Import
     from mulin.project.imports.plan import Plan, Problem
+    from mulin.project.imports.questions import Draft
     from mulin.project.imports.returned import File
+    from mulin.project.spreadsheet import Sheet
 
 
 def add_parser(commands: Any) -> None:
@@ -40,12 +44,17 @@ def add_parser(commands: Any) -> None:
             one.add_argument(
                 "--coordinates", choices=["wgs84", "gcj02", "bd09"], help=f"whose points they are: {names}"
             )
+        if kind in {"assets", "contracts"}:
+            units = ["元", "千元", "万元", "亿元", "平方米", "亩", "公顷"]
+            one.add_argument(
+                "--unit", action="append", choices=units, help="what bare figures count; once for money, once for area"
+            )
         one.add_argument("--dry-run", action="store_true", help="check only")
         one.add_argument("--good-rows", action="store_true", help="bring the good rows in though others are wrong")
         one.add_argument(
             "--errors", type=Path, help="where to write the mistakes, as CSV; with --good-rows the rows to be mended"
         )
-        one.set_defaults(run=run, kind=kind)
+        one.set_defaults(run=run, kind=kind, unit=[])
     back: argparse.ArgumentParser = commands.add_parser("undo", help="take back what a list brought in")
     back.add_argument("which", type=UUID, nargs="?", help="its number; without it the last ones are listed")
     back.set_defaults(run=undo)
@@ -69,8 +78,10 @@ def _bar(done: int, of: int) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    """Check the list and write it when nothing is wrong: 0 done, 1 mistakes, 2 not readable.
+    """Check the list and write it when nothing is wrong.
 
+    The status is 0 when every row is stored now or was already, 1 for mistakes or a list without a row to bring in, and
+    2 when the file is not readable or a question is open.
     With mistakes nothing is written, or the good rows with `--good-rows`.
     """
     prepare()
@@ -91,28 +102,61 @@ def _mapped(args: argparse.Namespace, fields: Any, head: tuple[str, ...], last: 
         sys.stdout.write(f"照上次导入同样列名的表时选的：{chosen}。不照上次的，请加 --afresh。\n")
     known = {one.code for one in fields}
     for part in args.map:
-        what, _equals, column = part.partition("=")
+        what, equals, column = part.partition("=")
         if what not in known:
             raise BadTable(f"没有“{what}”这一项；可以写：{'、'.join(sorted(known))}")
+        if equals and not column:  # --map phone= reads no column for it
+            mapped.pop(what, None)
+            continue
         if column not in head:
             raise BadTable(f"没有叫“{column}”的列。文件里有：{'、'.join(filter(None, head))}")
+        mapped = {code: at for code, at in mapped.items() if head[at] != column or code not in last.columns}
         mapped[what] = head.index(column)
     for what, columns in doubted(fields, head).items():
-        if what not in mapped and what not in last.columns:
+        if what not in {*mapped, *last.columns} and f"{what}=" not in args.map:
             raise BadTable(f"有几列都可能是“{what}”：{'、'.join(columns)}。请用 --map '{what}={columns[0]}' 指明。")
     return mapped
 
 
-def _located(args: argparse.Namespace, kind: Any, mapped: dict[str, int], heads: tuple[str, ...]) -> Any:
-    from mulin.project.imports.lists import located  # noqa: PLC0415
+def _coordinates(args: argparse.Namespace, kind: Kind, draft: Draft) -> str:
+    """The map from which the list's points were copied, as far as anything says so."""
     from mulin.project.imports.points import named  # noqa: PLC0415
+    from mulin.project.imports.returned import find_coordinates  # noqa: PLC0415
 
-    if not kind.points or "lat" not in mapped:
-        return kind
-    source = args.coordinates or named(heads)
+    if not kind.points or "lat" not in draft.mapped:
+        return ""
+    source = args.coordinates or named(draft.sheet.head) or find_coordinates(draft.sheet)
     if not source:
         sys.stdout.write("经纬度按 GPS 读。从高德、腾讯抄来的请加 --coordinates gcj02，从百度抄来的加 bd09。\n")
-    return located(kind, source)
+    return source
+
+
+def _print(lines: Iterable[str]) -> None:
+    sys.stdout.writelines(f"{line}\n" for line in lines)
+
+
+def _settle(args: argparse.Namespace, kind: Kind, sheet: Sheet, community: Place | None) -> tuple[Draft, Memory]:
+    """Choose the columns and answer the questions, by the options; gives also what is to be remembered of that."""
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.project.imports import console, memory  # noqa: PLC0415
+    from mulin.project.imports.lists import ask_questions  # noqa: PLC0415
+    from mulin.project.imports.plan import missing  # noqa: PLC0415
+
+    last = memory.recall(kind.code, sheet.head, SYSTEM)
+    last = (memory.Memory(last.headings) if args.afresh else last).with_returned(sheet)
+    columns, answers = _mapped(args, kind.fields, sheet.head, last), console.parse_answers(args.answer)
+    if absent := missing(kind.fields, columns):
+        _print(sheet.told)
+        raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
+    given = console.parse_units(args.unit) | answers
+    draft = ask_questions(kind, sheet, columns, by=SYSTEM, community=community, given=given, remembered=last.answers)
+    console.check_answers(draft, answers)
+    _print((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
+    if draft.unread_columns:
+        _print([f"没有读的列：{'、'.join(draft.unread_columns)}"])
+    _print(console.describe_questions(draft))
+    console.require_answers(draft)
+    return draft, last.updated(sheet.head, columns, draft)
 
 
 def _run(args: argparse.Namespace) -> int:
@@ -121,10 +165,10 @@ def _run(args: argparse.Namespace) -> int:
 
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.queries import communities  # noqa: PLC0415
-    from mulin.project.imports import console, history, memory, returned  # noqa: PLC0415
-    from mulin.project.imports.fields import unused  # noqa: PLC0415
-    from mulin.project.imports.lists import KINDS, ask_questions, bring_in  # noqa: PLC0415
-    from mulin.project.imports.plan import missing  # noqa: PLC0415
+    from mulin.project.imports import console, history, returned  # noqa: PLC0415
+    from mulin.project.imports.lists import KINDS, bring_in, located  # noqa: PLC0415
+    from mulin.project.imports.quantities import quantity_columns  # noqa: PLC0415
+    from mulin.project.imports.readings import describe_values  # noqa: PLC0415
     from mulin.project.spreadsheet import ALL_BYTES, ALL_ROWS, read  # noqa: PLC0415
 
     if not args.file.is_file():
@@ -135,22 +179,9 @@ def _run(args: argparse.Namespace) -> int:
     data = args.file.read_bytes()
     original = returned.without_reasons(read(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES))
     kind, now = KINDS[args.kind], timezone.now()
-    last = memory.recall(kind.code, original.head, SYSTEM)
-    last = memory.Memory(last.headings) if args.afresh else last
-    columns, given = _mapped(args, kind.fields, original.head, last), console.parse_answers(args.answer)
-    if absent := missing(kind.fields, columns):
-        sys.stdout.writelines(f"{told}\n" for told in original.told)
-        raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
-    draft = ask_questions(kind, original, columns, by=SYSTEM, community=community, given=given, remembered=last.answers)
-    console.check_answers(draft, given)
-    sheet, mapped = draft.sheet, draft.mapped
-    for told in (*sheet.told, *kind.remarks(sheet, mapped)):
-        sys.stdout.write(f"{told}\n")
-    if left := unused(sheet, mapped):
-        sys.stdout.write(f"没有读的列：{'、'.join(left)}\n")
-    sys.stdout.writelines(f"{line}\n" for line in console.describe_questions(draft))
-    console.require_answers(draft)
-    kind = _located(args, kind, mapped, sheet.head)
+    draft, chosen = _settle(args, kind, original, community)
+    sheet, mapped, coordinates = draft.sheet, draft.mapped, _coordinates(args, kind, draft)
+    kind = located(kind, coordinates)
     if args.dry_run:
         plan, source = kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapped, _bar), None
     else:
@@ -162,7 +193,7 @@ def _run(args: argparse.Namespace) -> int:
                 by=SYSTEM,
                 now=now,
                 sheet=args.sheet,
-                memory=last.updated(original.head, columns, draft),
+                memory=chosen,
             )
             plan = bring_in(
                 kind,
@@ -175,12 +206,16 @@ def _run(args: argparse.Namespace) -> int:
                 leave_out=args.good_rows,
                 source=source,
             )
-            if plan.problems and not (args.good_rows and plan.good):
+            if not plan.good or (plan.problems and not args.good_rows):
                 transaction.set_rollback(True)
                 source = None
             else:
                 history.finish(source)
-    return _say(args, plan, source, partial(_write_errors, args, plan, partial(returned.build, data, original)))
+    _print(console.describe_readings(describe_values(kind.code, draft, plan)))
+    choices = returned.collect_choices(original.head, draft, coordinates)
+    quantities = [column for _code, column, _measure in quantity_columns(draft)]
+    build = partial(returned.build, data, original, choices=choices, quantities=quantities)
+    return _say(args, plan, source, partial(_write_errors, args, plan, build))
 
 
 def _say(args: argparse.Namespace, plan: Plan, source: Import | None, write_errors: Callable[[], None]) -> int:
@@ -192,6 +227,9 @@ def _say(args: argparse.Namespace, plan: Plan, source: Import | None, write_erro
         write_errors()
     if plan.problems and source is None:
         sys.stdout.write(f"有 {len(plan.problems)} 处要改，什么也没有存。\n")
+        return 1
+    if not plan.good:
+        sys.stdout.write("没有一行可以导入，什么也没有存。\n")
         return 1
     said = "试读，什么也没有存" if args.dry_run else "存好了"
     sys.stdout.write(f"{said}：{plan.rows} 行，新 {plan.new}，改 {plan.changed}，没变 {plan.same}\n")

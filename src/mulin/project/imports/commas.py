@@ -8,9 +8,9 @@ from django.utils.translation import gettext as _
 
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.imports.states import BACK, describe_lines
-from mulin.project.spreadsheet import Cell, Line
+from mulin.project.spreadsheet import Cell, Line, Sheet
 
-JOIN, APART = "join", "apart"
+KEY, JOIN, APART = "commas", "join", "apart"
 SHOWN = 60
 FREE_TEXT = {"words", "title", "where"}  # a comma may as well stand in these, and shift the columns behind them
 
@@ -26,13 +26,20 @@ def ask_about_commas(draft: Draft) -> None:
     chosen = max(fields, default=0) > column  # somebody reads one of the cells behind it as a column of its own
     answer = APART if chosen else draft.ask(_build_question(draft, lines, column))
     if answer == APART:
-        rows = (_with_cell(line, column, sheet.overflow.get(line.number)) for line in sheet.lines)
-        draft.sheet = replace(sheet, lines=tuple(rows))
+        draft.sheet = split_overflow(sheet)
     else:
         draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *[""] * (len(sheet.head) - column - 1)))
     for line in lines if answer == BACK else ():
         said = _("这一行的格子比列名多，多半是内容里有逗号。请核对每一格是不是在自己的列里。")
         draft.send_back(line.number, fields.get(column, ""), said)
+
+
+def split_overflow(sheet: Sheet) -> Sheet:
+    """The sheet with its cells as the commas divide them."""
+    column = sheet.head.index(sheet.overflow_head)
+    return replace(
+        sheet, lines=tuple(_with_cell(line, column, sheet.overflow.get(line.number)) for line in sheet.lines)
+    )
 
 
 def _with_cell(line: Line, column: int, cell: Cell | None) -> Line:
@@ -54,4 +61,4 @@ def _build_question(draft: Draft, lines: list[Line], column: int) -> Question:
     text = _("%(lines)s的格子比列名多，多半是“%(column)s”里有逗号，又没有加引号。多出来的怎么读？") % facts
     harmless = column not in draft.mapped.values() and not FREE_TEXT & draft.mapped.keys()
     # Not remembered: in the next file the commas may stand in another column.
-    return Question("commas", text, choices, default=JOIN if harmless else "", remember=False)
+    return Question(KEY, text, choices, default=JOIN if harmless else "", remember=False)

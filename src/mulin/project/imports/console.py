@@ -1,18 +1,21 @@
-"""The questions of an import on the command line."""
+"""The questions of an import, and the values that it read, on the command line."""
 
 from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 
-from mulin.project.imports.questions import Draft, Origin
+from mulin.core import typed
+from mulin.project.imports.questions import Asked, Draft, Origin
+from mulin.project.imports.readings import Readings
 from mulin.project.spreadsheet import BadTable
 
 ORIGINS = {
     Origin.GIVEN: "",
     Origin.PRESELECTED: "",
     Origin.REMEMBERED: "这是上次导入同样列名的表时选的。",
-    Origin.DEFAULT: "表里没有写。",
+    Origin.RETURNED: "这些行退回以前是这样选的。",
+    Origin.DEFAULT: "",
 }
 
 
@@ -22,6 +25,16 @@ def parse_answers(options: Sequence[str]) -> dict[str, str]:
         if "=" not in option:
             raise BadTable(f"--answer 要写成 问题=回答，不是“{option}”。")
     return {key: value for key, _equals, value in (option.rpartition("=") for option in options)}
+
+
+def parse_units(units: Sequence[str]) -> dict[str, str]:
+    """The answers of `--unit`, by the alias of the question that each answers."""
+    return {f"unit:{'money' if unit in typed.MONEY_UNITS else 'area'}": unit for unit in units}
+
+
+def _is_open(one: Asked) -> bool:
+    """Whether an option is needed. Nobody sees the command's preview in time, so memory alone overrides no default."""
+    return not one.answer or (one.origin is Origin.REMEMBERED and one.question.default not in {"", one.answer})
 
 
 def check_answers(draft: Draft, given: Mapping[str, str]) -> None:
@@ -39,16 +52,30 @@ def describe_questions(draft: Draft) -> Iterator[str]:
     """Each question with its answer, or with the options that answer it."""
     for key, one in draft.asked.items():
         question = one.question
-        if one.answer:
+        if not _is_open(one):
             change = "" if one.origin is Origin.GIVEN else f"要改：--answer {shlex.quote(f'{key}=…')}"
-            yield f"{question.text} → {one.label}。{question.evidence}{ORIGINS[one.origin]}{change}"
+            yield f"{question.text}{question.evidence} → {one.label}。{ORIGINS[one.origin]}{change}"
         else:
-            yield f"请回答：{question.text}{question.evidence}"
+            last = f"上次导入同样列名的表时选的是“{one.label}”。" if one.answer else ""
+            yield f"请回答：{question.text}{question.evidence}{last}"
             for value, label in question.choices:
                 yield f"  --answer {shlex.quote(f'{key}={value}')}  {label}"
 
 
 def require_answers(draft: Draft) -> None:
     """Refuse a list while a question about it is open."""
-    if draft.open_questions:
-        raise BadTable(f"有 {len(draft.open_questions)} 个问题要先回答，什么也没有存。")
+    if count := sum(map(_is_open, draft.asked.values())):
+        raise BadTable(f"有 {count} 个问题要先回答，什么也没有存。")
+
+
+def describe_readings(readings: Readings) -> Iterator[str]:
+    """The cells of the first rows that were read as something else, and the figures of each column."""
+    for number, cells in readings.rows:
+        if read := [f"{cell.label} {' '.join(cell.text[:60].split())} → {cell.value}" for cell in cells if cell.value]:
+            yield f"第 {number} 行读作：{'；'.join(read)}"
+    for one in readings.figures:
+        total = f"合计 {one.total}，" if one.total else ""
+        yield (
+            f"{one.label}：{total}最小 {one.least}（第 {one.least_line} 行），"
+            f"最大 {one.greatest}（第 {one.greatest_line} 行）"
+        )

@@ -22,6 +22,7 @@ if TYPE_CHECKING:  # the reader finds column heads by the names that stand here
     from mulin.project.spreadsheet import Cell, Sheet
 
 _HINT = re.compile(r"(?:（写法：| \(what to write: ).*", re.DOTALL)
+_UNIT_BEHIND = re.compile(r"(?<=[值额金积])[ /／]?(?:[万千]?元|亩|平方米|㎡)$")  # 原值/万元
 _SIGNS = re.compile(r"[*＊★※:：/、\s]+")
 # What forms put around a head: "2. 您的手机号 必填"
 _DECORATION = re.compile(r"^[*＊★※\s]*(?:\d{1,2}\s*[.、．]\s*)?(?:请(?:填写|输入))?(?:您的)?|[-—]?[必选]填项?[*＊\s]*$")
@@ -43,6 +44,7 @@ class Field:
     `others` are words that make a column of its name somebody else's (`whose.py`); such a column is not guessed.
     A `person` is whom a row is about, and what is `personal` has to be hers. Of `either`, any of its columns will do.
     A head of `last_resort` is guessed only where neither this field nor the one named by `instead` has a column.
+    What is `required` may be missing `unless` names a field that says it too, and the list has that one.
     """
 
     code: str
@@ -60,6 +62,7 @@ class Field:
     either: bool = False
     last_resort: tuple[str, ...] = ()
     instead: str = ""
+    unless: str = ""
 
     @cached_property
     def keys(self) -> tuple[str, ...]:
@@ -259,6 +262,10 @@ _ENDS = (
     "终止日期", "结束日期", "到期日期", "到期日", "截止日期", "合同终止日期", "合同到期日期", "结束时间", "租期止",
     "ends_on",
 )  # fmt: skip
+_TERMS = (
+    "起止日期", "起止时间", "合同起止日期", "合同起止时间", "租赁起止日期", "租赁起止时间", "承包起止时间", "租赁期限",
+    "合同期限", "承包期限", "租期", "租赁期", "合同期", "承包期", "期限", "term",
+)  # fmt: skip
 _RENTS = ("年租金", "租金", "年承包金", "承包金", "首年租金", "每年租金", "月租金", "rent")
 ASSETS: tuple[Field, ...] = (
     Field("code", _("资产编号"), ("资产编号", "资产编码", "资产代码", "卡片编号", "编号", "code"), numbered=True),
@@ -267,7 +274,12 @@ ASSETS: tuple[Field, ...] = (
     Field("area", _("面积"), ("面积", "建筑面积", "占地面积", "area")),
     Field("unit", _("计量单位"), ("计量单位", "面积单位"), offered=False),
     Field("fen", _("账面价值"), ("账面价值", "资产原值", "账面原值", "原值", "账面净值", "净值", "金额", "value")),
-    Field("where", _("坐落"), ("坐落", "坐落位置", "座落", "存放地点", "位置", "地点", "地址", "where"), numbered=True),
+    Field(
+        "where",
+        _("坐落"),
+        ("坐落", "坐落位置", "坐落或置放位置", "座落", "存放地点", "位置", "地点", "地址", "where"),
+        numbered=True,
+    ),
     Field("state", _("使用情况"), ("使用情况", "使用状况", "使用状态", "状态", "state")),
     Field("keeper", _("保管人"), ("保管人", "管理人", "责任人", "保管员", "keeper")),
     _OWNER,
@@ -283,8 +295,9 @@ CONTRACTS: tuple[Field, ...] = (
         numbered=True,
     ),
     Field("tenant", _("承租方"), ("承租方", "承租人", "承包方", "承包人", "乙方", "tenant"), required=True),
-    Field("starts_on", _("起始日期"), _STARTS, required=True),
-    Field("ends_on", _("终止日期"), _ENDS, required=True),
+    Field("starts_on", _("起始日期"), _STARTS, required=True, unless="term"),
+    Field("ends_on", _("终止日期"), _ENDS, required=True, unless="term"),
+    Field("term", _("租期"), _TERMS, offered=False),
     Field("yearly", _("年租金"), _RENTS),
     Field("months", _("付款方式"), ("付款方式", "支付方式", "缴费方式", "交租方式", "缴纳方式")),
     Field("rise", _("递增"), ("递增", "递增方式", "租金递增", "递增比例", "rise")),
@@ -344,7 +357,7 @@ def head_key(head: str) -> str:
     >>> head_key("2、您的手机号 必填")
     '手机号'
     """
-    words = " ".join(ASIDE.sub("", without_hint(head)).split())
+    words = _UNIT_BEHIND.sub("", " ".join(ASIDE.sub("", without_hint(head)).split()))
     return name_key(_SIGNS.sub("", _DECORATION.sub("", words)) or head)
 
 

@@ -33,7 +33,8 @@ class MappingForm(forms.Form):
         self.chosen = "mapped" in self.data  # somebody looked at the columns
         columns = [("", _("没有这一列")), *((str(index), name) for index, name in enumerate(head) if name)]
         for one in wanted:
-            self.fields[one.code] = forms.ChoiceField(label=one.label, choices=columns, required=one.required)
+            required = one.required and not self.data.get(one.unless)
+            self.fields[one.code] = forms.ChoiceField(label=one.label, choices=columns, required=required)
         self.fields["whose"] = forms.ModelChoiceField(
             label=_("没写社区的算哪里的"),
             queryset=communities,
@@ -78,12 +79,15 @@ class QuestionsForm(forms.Form):
 
     def __init__(self, draft: Draft) -> None:
         super().__init__()
+        origins = {
+            Origin.REMEMBERED: gettext("这是您上次导入同样列名的表时选的，可以改。"),
+            Origin.RETURNED: gettext("这些行退回以前是这样选的，可以改。"),
+        }
         for question, answer, origin in draft.asked.values():
-            remembered = gettext("这是您上次导入同样列名的表时选的，可以改。") if origin is Origin.REMEMBERED else ""
             self.fields[question.field_name] = forms.ChoiceField(
                 label=question.text,
                 choices=question.choices,
                 initial=None if origin is Origin.DEFAULT else answer,
-                help_text=f"{question.evidence} {remembered}".strip(),
+                help_text=f"{question.evidence} {origins.get(origin, '')}".strip(),
                 widget=forms.RadioSelect,
             )

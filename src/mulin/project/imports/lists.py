@@ -17,9 +17,10 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.project.collecting import seldom_collecting
-from mulin.project.imports import collective, history, people, state_words
+from mulin.project.imports import collective, collective_assets, history, people, state_words
 from mulin.project.imports.books import BooksImport
 from mulin.project.imports.care import HelpersImport, HomesImport
+from mulin.project.imports.column_units import ask_for_units
 from mulin.project.imports.columns import ask_about_columns
 from mulin.project.imports.commas import ask_about_commas
 from mulin.project.imports.facilities import FacilitiesImport
@@ -42,11 +43,13 @@ from mulin.project.imports.fields import (
 )
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.logins import LoginsImport
+from mulin.project.imports.merged import settle_merged_quantities
 from mulin.project.imports.models import Import
 from mulin.project.imports.people import PeopleImport
 from mulin.project.imports.places import PlacesImport
 from mulin.project.imports.plan import Plan, Problem, Progress, missing
 from mulin.project.imports.questions import Draft, Step
+from mulin.project.imports.totals import confirm_totals, set_totals_apart
 from mulin.project.imports.units import UnitsImport
 from mulin.project.imports.voices import VoicesImport, ask_about_secrecy, remarks
 from mulin.project.spreadsheet import LONGEST_CELL, MOST_BYTES, Sheet
@@ -72,7 +75,7 @@ class Kind:
     `partly`: a row that is wrong stays out and the others come in; else one mistake keeps the whole list out. `longest`
     is how much a cell may hold before the file is refused. `remarks` says what has to be said about a whole list.
     `points`: rows may say where something stands, so it has to be asked which map the numbers come from.
-    `steps` ask the questions about a whole list (`questions.py`).
+    `steps` ask the questions about a whole list (`questions.py`), `last_steps` those that follow the ones on states.
     """
 
     code: str
@@ -86,8 +89,12 @@ class Kind:
     remarks: Callable[[Sheet, Mapped], list[str]] = lambda _sheet, _mapped: []
     points: bool = False
     steps: tuple[Step, ...] = ()
+    last_steps: tuple[Step, ...] = ()
 
 
+COMMON_STEPS = (ask_for_units, confirm_totals, settle_merged_quantities)
+# The lists in which a row called 合计 is a total whatever else it holds. In the others it may be somebody's name.
+OF_THINGS = {"places", "units", "facilities", "books", "assets", "contracts", "stakes"}
 KINDS = {
     kind.code: kind
     for kind in (
@@ -111,9 +118,31 @@ KINDS = {
             remarks=remarks,
             steps=(ask_about_secrecy,),
         ),
-        Kind("assets", _("资产清单"), KEEPS, ASSETS, collective.AssetsImport, remarks=collective.remarks),
-        Kind("contracts", _("合同清单"), KEEPS, CONTRACTS, collective.ContractsImport, remarks=collective.remarks),
-        Kind("stakes", _("成员名册"), KEEPS, STAKES, collective.StakesImport, remarks=collective.remarks),
+        Kind(
+            "assets",
+            _("资产清单"),
+            KEEPS,
+            ASSETS,
+            collective_assets.AssetsImport,
+            steps=(collective_assets.read_inventory_form,),
+            last_steps=(collective_assets.ask_about_stored_assets,),
+        ),
+        Kind(
+            "contracts",
+            _("合同清单"),
+            KEEPS,
+            CONTRACTS,
+            collective.ContractsImport,
+            steps=(collective.read_asset_names,),
+        ),
+        Kind(
+            "stakes",
+            _("成员名册"),
+            KEEPS,
+            STAKES,
+            collective.StakesImport,
+            last_steps=(collective.ask_about_rounded_accounts,),
+        ),
     )
 }
 
@@ -146,7 +175,8 @@ def ask_questions(
 ) -> Draft:
     """Ask the kind's questions about a whole list. The draft's `sheet` and `mapped` are then checked and written."""
     draft = Draft(sheet, kind.fields, mapped, by=by, community=community, given=given, remembered=remembered)
-    draft.run((ask_about_commas, ask_about_columns, *kind.steps, state_words.BY_KIND[kind.code].ask))
+    first = [ask_about_commas, *([set_totals_apart] if kind.code in OF_THINGS else []), ask_about_columns]
+    draft.run((*first, *kind.steps, state_words.BY_KIND[kind.code].ask, *kind.last_steps, *COMMON_STEPS))
     return draft
 
 

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import hashlib
 import json
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from mulin.core.gate import Viewer
 from mulin.project.imports.fields import Field, Mapped, doubted, guess
 from mulin.project.imports.models import Import
 from mulin.project.imports.questions import Draft, Origin
+from mulin.project.spreadsheet import Sheet
+
+COLUMN = "map:"
 
 
 @dataclass(frozen=True)
@@ -40,6 +43,18 @@ class Memory:
         columns = {code: mapped.get(code) for code in codes if code in unsure or mapped.get(code) != guessed.get(code)}
         given = [one for one in draft.asked.values() if one.origin is Origin.GIVEN and one.question.remember]
         return Memory(self.headings, columns, self.answers | {one.question.memory_key: one.answer for one in given})
+
+    def with_returned(self, sheet: Sheet) -> Memory:
+        """The memory with the columns that were chosen for the list from which these rows were returned."""
+        named = {key.removeprefix(COLUMN): name for key, name in sheet.returned.items() if key.startswith(COLUMN)}
+        found = {
+            code: sheet.head.index(name) if name else None for code, name in named.items() if name in {"", *sheet.head}
+        }
+        return replace(self, columns=found) if sheet.returned else self
+
+    def name_columns(self, head: tuple[str, ...]) -> dict[str, str]:
+        """The chosen columns by their heads, for a file of returned rows."""
+        return {f"{COLUMN}{code}": "" if index is None else head[index] for code, index in self.columns.items()}
 
     def as_json(self) -> str:
         """The value of `Import.choices`."""

@@ -4,6 +4,7 @@ A kind of list takes part like this:
 
 - `check` gives each row to `take(row)`. For every value that will be another one, `take` calls
   `row.change(who, what, old, new)` with texts as people read them. The preview shows the first twenty.
+- What `row.read(code, ...)` gives is kept in `row.values`; the preview shows it beside the cell (`readings.py`).
 - `write(journal)` tells the journal (`imports/journal.py`) which rows of the database it is about to change and which
   it has made. From that the import can be undone.
 """
@@ -13,7 +14,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TypeVar
+from datetime import date
+from typing import Any, TypeVar
 
 from django.utils.translation import gettext as _
 
@@ -22,7 +24,7 @@ from mulin.project.imports.fields import Field, Mapped
 from mulin.project.imports.questions import Question
 from mulin.project.spreadsheet import BROKEN, Sheet
 
-FIRST_CHANGES = 20
+FIRST_CHANGES = FIRST_ROWS = 20
 
 
 @dataclass(frozen=True)
@@ -57,10 +59,11 @@ T = TypeVar("T")
 
 
 class Row:
-    """One row while it is read: its texts by field, everything that is wrong with it, and what it would change."""
+    """One row while it is read: its texts and values by field, what is wrong with it, and what it would change."""
 
     def __init__(self, texts: dict[str, str], line: int = 0) -> None:
         self.texts, self.line = texts, line
+        self.values: dict[str, Any] = {}
         self.faults: dict[str, str] = {}
         self.changes: list[Change] = []
 
@@ -79,12 +82,36 @@ class Row:
         if code in self.faults:
             return otherwise
         try:
-            return clean(*values)
+            value = clean(*values)
         except Wrong as wrong:
             self.faults.setdefault(wrong.field, str(wrong))
         except Refusal as refusal:
             self.faults[code] = str(refusal)
+        else:
+            if value is not None:
+                self.values[code] = value
+            return value
         return otherwise
+
+
+@dataclass(slots=True)
+class Range:
+    """The least and the greatest of the numbers or days of a field, each with its line, and the total of numbers."""
+
+    least: Any
+    least_line: int
+    greatest: Any
+    greatest_line: int
+    total: int = 0
+
+    def add(self, value: int | date, line: int) -> None:
+        """Take in another value."""
+        if value < self.least:
+            self.least, self.least_line = value, line
+        elif value > self.greatest:
+            self.greatest, self.greatest_line = value, line
+        if isinstance(value, int):
+            self.total += value
 
 
 @dataclass
@@ -93,6 +120,7 @@ class Plan:
 
     `changes` are the first twenty values that would be other ones, `altered` says how many there are in all.
     `notes` are sentences about the list as a whole. `questions` are open ones, because of which nothing was checked.
+    `first_rows` are the first twenty as they were read; `ranges` are of all good rows, by field.
     """
 
     rows: int = 0
@@ -104,6 +132,8 @@ class Plan:
     altered: int = 0
     notes: list[str] = field(default_factory=list)
     questions: list[Question] = field(default_factory=list)
+    first_rows: list[Row] = field(default_factory=list)
+    ranges: dict[str, Range] = field(default_factory=dict)
 
     @property
     def good(self) -> int:
@@ -113,6 +143,14 @@ class Plan:
     def count(self, outcome: str) -> None:
         """One row more of that outcome: new, changed or same."""
         setattr(self, outcome, getattr(self, outcome) + 1)
+
+    def measure(self, row: Row) -> None:
+        """Take the numbers and days of a good row into the ranges."""
+        for code, value in row.values.items():
+            if isinstance(value, int | date):
+                if code not in self.ranges:
+                    self.ranges[code] = Range(value, row.line, value, row.line)
+                self.ranges[code].add(value, row.line)
 
     def alter(self, changes: list[Change]) -> None:
         """Count what a row would change, and keep it among the first ones."""
@@ -126,7 +164,7 @@ Read = Callable[[Row], str]
 
 def missing(fields: tuple[Field, ...], mapped: Mapped) -> list[str]:
     """Required fields for which no column was named."""
-    return [str(one.label) for one in fields if one.required and one.code not in mapped]
+    return [str(one.label) for one in fields if one.required and not {one.code, one.unless} & mapped.keys()]
 
 
 def _whole(one: Field, row: Row) -> bool:
@@ -154,7 +192,7 @@ def walk(sheet: Sheet, fields: tuple[Field, ...], mapped: Mapped, take: Read, pr
                 )
             elif BROKEN in row.text(one.code):
                 row.faults[one.code] = _("有的字坏了，看不出是什么，请照原件补上。")
-            elif one.required and not row.texts[one.code]:
+            elif one.required and not row.texts[one.code] and not row.text(one.unless):
                 row.faults[one.code] = _("不能空着。")
         row.faults.update(sheet.faults.get(line.number, ()))
         outcome = row.read("", "", take, row)
@@ -164,6 +202,9 @@ def walk(sheet: Sheet, fields: tuple[Field, ...], mapped: Mapped, take: Read, pr
         else:
             plan.count(outcome)
             plan.alter(row.changes)
+            plan.measure(row)
+        if plan.rows <= FIRST_ROWS:
+            plan.first_rows.append(row)
         if progress:
             progress(plan.rows, len(sheet.lines))
     return plan

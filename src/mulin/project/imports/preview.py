@@ -28,18 +28,21 @@ from mulin.core.records import idempotency
 from mulin.core.submit import press, status
 from mulin.project.imports import history, memory, returned, staging
 from mulin.project.imports.background import KIND
-from mulin.project.imports.fields import Mapped, doubted, unused
+from mulin.project.imports.fields import Mapped, doubted
 from mulin.project.imports.forms import MappingForm, QuestionsForm
 from mulin.project.imports.lists import KINDS, Kind, ask_questions, bring_in, located, meant
 from mulin.project.imports.models import Import
 from mulin.project.imports.past import one
 from mulin.project.imports.plan import Plan
 from mulin.project.imports.points import first_point, named
+from mulin.project.imports.quantities import quantity_columns
 from mulin.project.imports.questions import Draft, Origin
+from mulin.project.imports.readings import describe_values
 from mulin.project.imports.views import mine
 from mulin.project.spreadsheet import Sheet, WhichSheet, read
 
-FIRST_ROWS, ROWS = 20, 100
+ROWS = 100
+ADDED_UP = {"assets", "contracts", "stakes", "books"}
 AROUND = 800  # metres shown round a point, so that the other maps' places for it are in the picture too
 QUICK = 500  # rows that are checked and written while one waits; more are brought in in the background
 
@@ -57,7 +60,7 @@ def staged(request: Request, uuid: UUID) -> HttpResponse:
         sheet = returned.without_reasons(read(upload.data, sheet=upload.sheet, longest=kind.longest))
     except WhichSheet as which:
         return render(request, "imports/which.html", {"upload": upload, "kind": kind, "names": which.names})
-    if kind.points and not upload.coordinates and (told := named(sheet.head)):
+    if kind.points and not upload.coordinates and (told := named(sheet.head) or returned.find_coordinates(sheet)):
         upload, kind = replace(upload, coordinates=told), located(kind, told)
         staging.note(upload)
     return _preview(request, upload, kind, sheet)
@@ -65,7 +68,7 @@ def staged(request: Request, uuid: UUID) -> HttpResponse:
 
 def _preview(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet) -> HttpResponse:
     """Show the list as it is read, or store it when the posted form leaves no question open."""
-    last = memory.recall(kind.code, sheet.head, request.viewer)
+    last = memory.recall(kind.code, sheet.head, request.viewer).with_returned(sheet)
     form = _mapping(request, kind, sheet, last)
     draft = _answer_questions(request, upload, sheet, form, last) if form.is_valid() else None
     plan = None
@@ -73,20 +76,31 @@ def _preview(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet)
         if _wants_another_look(request, draft):
             return redirect(f"{request.path}?{urlencode(form.as_query())}")
         if not draft.open_questions:
+            chosen = last.updated(sheet.head, form.mapped(), draft)
+            _keep_choices(upload, sheet, draft)
             if len(draft.sheet.lines) > QUICK or kind.partly:
                 return _ask(request, upload, form, draft)
-            plan, source = _write(request, upload, kind, draft, last.updated(sheet.head, form.mapped(), draft))
+            plan, source = _write(request, upload, kind, draft, chosen)
             if source is not None:
                 return redirect("imports:one", source.uuid)
     if draft and plan is None:
         plan = _looked_at(kind, draft)
     context = {"upload": upload, "kind": kind, "form": form, "plan": plan, "draft": draft}
     context |= _shown(request, upload, kind, draft.sheet if draft else sheet, draft.mapped if draft else {})
-    context["questions"] = QuestionsForm(draft) if draft else None
+    if draft and plan:
+        context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": plan.rows}
+        context["readings"] = describe_values(kind.code, draft, plan)
     context["doubts"] = [] if form.chosen else _doubts(kind, sheet, last)
     context["remembered"] = not form.chosen and bool(last.columns)
     context |= _problems(request, plan.problems if plan else staging.problems_of(upload.uuid))
     return render(request, "imports/staged.html", context, status=status(request))
+
+
+def _keep_choices(upload: staging.Staged, sheet: Sheet, draft: Draft) -> None:
+    """Keep the answers with the upload, for its returned rows and its job, whose facts may hold no words."""
+    choices = returned.collect_choices(sheet.head, draft, upload.coordinates)
+    quantities = [column for _code, column, _measure in quantity_columns(draft)]
+    staging.note(replace(upload, answers=draft.answers, choices=choices, quantities=quantities))
 
 
 def _said(request: Request, upload: staging.Staged) -> HttpResponse:
@@ -149,29 +163,20 @@ def _mapping(request: Request, kind: Kind, sheet: Sheet, last: memory.Memory) ->
 
 
 def _looked_at(kind: Kind, draft: Draft) -> Plan:
-    """What the list would do; of a long one, the first rows."""
+    """What the list would do; of a long one the first rows, unless it has quantities to add up."""
     job = kind.make(by=draft.by, now=timezone.now(), community=draft.community)
-    return job.check(draft.sheet.part(0, QUICK), draft.mapped)
+    return job.check(draft.sheet if kind.code in ADDED_UP else draft.sheet.part(0, QUICK), draft.mapped)
 
 
 def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, mapped: Mapped) -> dict[str, Any]:
     """What was understood, for the page."""
-    columns = [(one, mapped[one.code]) for one in kind.fields if one.code in mapped]
     other = meant(kind, sheet.head)
     return {
         "rows": len(sheet.lines),
-        "checked": min(len(sheet.lines), QUICK),
-        "long": len(sheet.lines) > QUICK,
         "told": [*sheet.told, *kind.remarks(sheet, mapped)],
         "key": secrets.token_hex(16),
         "earlier": history.earlier(upload.data, kind.code),
         "other": other if other and request.viewer.can_somewhere(other.verb) else None,
-        "columns": [(sheet.head[index], one.label) for one, index in columns],
-        "heads": [one.label for one, _index in columns],
-        "first": [
-            (line.number, [line.cells[index].text for _one, index in columns]) for line in sheet.lines[:FIRST_ROWS]
-        ],
-        "unused": unused(sheet, mapped),
         "maps": _maps(request, sheet, mapped) if kind.points else [],
     }
 
@@ -246,7 +251,6 @@ def _ask(request: Request, upload: staging.Staged, form: MappingForm, draft: Dra
     """Have a long list brought in in the background; the same press of the button twice is one job."""
     now, place = timezone.now(), form.community()
     pressed = "".join(sign for sign in request.POST.get("key", "")[:32] if sign.isascii() and sign.isalnum())
-    staging.note(replace(upload, answers=draft.answers))  # a job's facts may hold no words
     with transaction.atomic():
         job = jobs.ask(
             KIND,

@@ -17,9 +17,11 @@ Steps run again for every preview and whenever a job resumes, so they must not w
 same keys. A step may replace `draft.sheet` and change `draft.mapped`; to pass an answer on to the check of a row, use
 `draft.set_text`, or read `sheet.answers` there.
 
-An answer comes from the first of: the user, the last list with the same headings (`memory.py`), `preselected`,
-`default`. An earlier answer counts only if `preselected` and `evidence` are what they were then, so it never overrides
-new evidence.
+An answer comes from the first of: the user, the list from which these rows were returned (`returned.py`), the last list
+with the same headings (`memory.py`), `preselected`, `default`. A remembered answer counts only if `preselected` and
+`evidence` are what they were then, so it never overrides new evidence.
+
+Units, merged quantities and totals are asked about after the kind's own steps, for every kind (`lists.COMMON_STEPS`).
 """
 
 from __future__ import annotations
@@ -61,6 +63,8 @@ class Question:
         What the command assumes, so that files which needed no option keep working. The page asks all the same.
     remember
         False where the answer holds for this file only, such as confirming a wrong total.
+    alias
+        A second key under which the user's answer is looked for, for an option such as `--unit`.
     """
 
     key: str
@@ -70,6 +74,7 @@ class Question:
     evidence: str = ""
     default: str = ""
     remember: bool = True
+    alias: str = ""
 
     @property
     def field_name(self) -> str:
@@ -90,6 +95,7 @@ class Origin(StrEnum):
     """Where an answer comes from."""
 
     GIVEN = "given"
+    RETURNED = "returned"
     REMEMBERED = "remembered"
     PRESELECTED = "preselected"
     DEFAULT = "default"
@@ -127,20 +133,24 @@ class Draft:
         self.by, self.community = by, community
         self.asked: dict[str, Asked] = {}
         self._given, self._remembered = given or {}, remembered or {}
+        self._fields = {one.code: one for one in fields}
+        self._left_out: list[Line] = []
+        self._also_read: set[int] = set()
         self._texts: dict[int, dict[str, str]] = defaultdict(dict)
         self._faults: dict[int, dict[str, str]] = defaultdict(dict)
 
     def ask(self, question: Question) -> str:
         """The value of the chosen answer; empty while the question is open."""
         candidates = (
-            (Origin.GIVEN, self._given.get(question.key, "")),
+            (Origin.GIVEN, self._given.get(question.key) or self._given.get(question.alias, "")),
+            (Origin.RETURNED, self.sheet.returned.get(question.key, "")),
             (Origin.REMEMBERED, self._remembered.get(question.memory_key, "") if question.remember else ""),
             (Origin.PRESELECTED, question.preselected),
             (Origin.DEFAULT, question.default),
         )
         valid = ((origin, value) for origin, text in candidates if (value := question.find_choice(text)))
         origin, answer = next(valid, (Origin.NONE, ""))
-        if origin is Origin.REMEMBERED and answer == question.preselected:
+        if origin in {Origin.RETURNED, Origin.REMEMBERED} and answer == question.preselected:
             origin = Origin.PRESELECTED
         self.asked[question.key] = Asked(question, answer, origin)
         return answer
@@ -149,6 +159,16 @@ class Draft:
         """The text of a field in a row; empty if the list has no such column."""
         return line.cells[self.mapped[code]].text if code in self.mapped else ""
 
+    def row_text(self, line: Line, code: str) -> str:
+        """The text that the check will find: what a step has set, else the cell as its field reads it."""
+        if code in self._texts.get(line.number, ()):
+            return self._texts[line.number][code]
+        return self._fields[code].cell(line.cells[self.mapped[code]]).text if code in self.mapped else ""
+
+    def mark_read(self, *columns: int) -> None:
+        """Note that a step reads these columns, although they hold no field."""
+        self._also_read.update(columns)
+
     def tell(self, sentence: str) -> None:
         """Add a sentence to what the preview and the command say about the list."""
         self.sheet = replace(self.sheet, told=(*self.sheet.told, sentence))
@@ -156,6 +176,7 @@ class Draft:
     def leave_out(self, lines: Iterable[int]) -> None:
         """Drop rows, by line number. They are neither stored nor returned."""
         dropped = set(lines)
+        self._left_out += [line for line in self.sheet.lines if line.number in dropped]
         self.sheet = replace(self.sheet, lines=tuple(line for line in self.sheet.lines if line.number not in dropped))
 
     def send_back(self, line: int, code: str, why: str) -> None:
@@ -171,6 +192,22 @@ class Draft:
         for step in steps:
             step(self)
         self.sheet = replace(self.sheet, answers=self.answers, texts=dict(self._texts), faults=dict(self._faults))
+
+    @property
+    def all_lines(self) -> list[Line]:
+        """The rows with those that were left out, which the sheet's totals and merged cells still count."""
+        return sorted((*self.sheet.lines, *self._left_out), key=lambda line: line.number)
+
+    @property
+    def unread_columns(self) -> list[str]:
+        """The names of the columns that nothing reads."""
+        read = {*self.mapped.values(), *self._also_read}
+        return [name for index, name in enumerate(self.sheet.head) if name and index not in read]
+
+    @property
+    def known_answers(self) -> set[str]:
+        """Every answer that was given or brought along, to whichever question."""
+        return {*self._given.values(), *self.sheet.returned.values(), *self._remembered.values()}
 
     @property
     def answers(self) -> dict[str, str]:

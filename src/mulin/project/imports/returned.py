@@ -2,28 +2,43 @@
 
 The last column is known when the file comes back and is not read. Rows of an empty list that begin with “例：” are
 examples and are not read either.
+
+The rows must read as they did in the original. So the file keeps the title, the cells' formats and merging, and has a
+line above its heads with the columns and answers that were chosen.
 """
 
 from __future__ import annotations
 
 import csv
 import io
+import json
 import re
 from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
-from typing import NamedTuple
+from datetime import datetime
+from itertools import groupby
+from typing import Any, NamedTuple
 
 from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.core.csv_export import guarded
+from mulin.core.places.coordinates import Coordinates
 from mulin.core.places.normal import name_key
+from mulin.project.imports import commas, totals
+from mulin.project.imports.memory import Memory
+from mulin.project.imports.merged import find_groups
 from mulin.project.imports.plan import Problem
-from mulin.project.spreadsheet import Cell, Line, Sheet
+from mulin.project.imports.questions import Draft
+from mulin.project.spreadsheet import Cell, Line, Sheet, cells
 
 REASONS = "哪里不对"
+CHOICES = "上次导入时的选择（请不要改）："
+DIVIDED, COORDINATES = "divided", "coordinates"
+MOST_SIGNS = 30_000  # that a cell holds
 EXAMPLE = re.compile(r"例[：:]|(?:例|示例|样例|例如|举例)$|.{1,10}[（(](?:例|示例|样例)[)）]$")
 EXCEL = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 WIDE = 60
@@ -46,45 +61,102 @@ def _heads() -> set[str]:
 
 def without_reasons(sheet: Sheet) -> Sheet:
     """The list without the column of reasons of its last time, and without examples."""
-    known = _heads()
+    known, sheet = _heads(), _read_choices(sheet)
     keep = [index for index, name in enumerate(sheet.head) if name_key(name) not in known]
-    examples = [line.number for line in sheet.lines if _is_example(line)]
+    examples = dict.fromkeys(line.number for line in sheet.lines if _is_example(line))
     if len(keep) == len(sheet.head) and not examples:
         return sheet
-    lines = (line for line in sheet.lines if line.number not in set(examples))
+    lines = (line for line in sheet.lines if line.number not in examples)
     told = [_("第 %(line)s 行是例子，没有读。") % {"line": number} for number in examples]
     return replace(
         sheet,
         head=tuple(sheet.head[index] for index in keep),
         lines=tuple(Line(line.number, tuple(line.cells[index] for index in keep)) for line in lines),
         told=(*sheet.told, *told),
-        partial=len(keep) < len(sheet.head),
+        partial=sheet.partial or len(keep) < len(sheet.head),
     )
+
+
+def _read_choices(sheet: Sheet) -> Sheet:
+    """The sheet with the line of choices taken from its title. A line that was spoilt is ignored."""
+    title, mark, rest = sheet.title.partition(CHOICES)
+    if not mark:
+        return sheet
+    choices = {}
+    with suppress(ValueError, AttributeError, RecursionError):
+        choices = {key: str(value) for key, value in json.JSONDecoder().raw_decode(rest)[0].items()}
+    return replace(
+        sheet, title=title.strip(), returned=choices, partial=True, divided=sheet.divided or DIVIDED in choices
+    )
+
+
+def collect_choices(head: tuple[str, ...], draft: Draft, coordinates: str = "") -> dict[str, str]:
+    """What the returned rows of a list have to take along, because they alone would not show it."""
+    choices = {key: answer for key, answer in draft.answers.items() if not key.startswith(totals.KEY)}
+    if draft.sheet.divided or any(draft.text(line, "building") for line in draft.sheet.lines):
+        choices[DIVIDED] = "yes"  # so that a door without its building is still refused
+    columns = Memory().updated(head, draft.mapped, draft).name_columns(head)
+    return choices | columns | ({COORDINATES: coordinates} if coordinates else {})
+
+
+def find_coordinates(sheet: Sheet) -> str:
+    """The map that was named for the list from which these rows were returned."""
+    named = sheet.returned.get(COORDINATES, "")
+    return named if named in Coordinates.values else ""
 
 
 def _is_example(line: Line) -> bool:
     return EXAMPLE.match(next((cell.text for cell in line.cells if cell.text), "")) is not None
 
 
-def build(data: bytes, sheet: Sheet, problems: Iterable[Problem], *, more: Sequence[str] = ()) -> File:
-    """The rows with something wrong, each with every reason. `more` are columns in which one answers a question."""
+def build(
+    data: bytes,
+    sheet: Sheet,
+    problems: Iterable[Problem],
+    *,
+    more: Sequence[str] = (),
+    choices: Mapping[str, str] | None = None,
+    quantities: Iterable[int] = (),
+) -> File:
+    """The rows with something wrong, each with every reason.
+
+    `more` are columns in which one answers a question, and `choices` come from `collect_choices`. Rows that share a
+    merged cell in one of the columns `quantities` go back together.
+    """
     why: dict[int, list[str]] = defaultdict(list)
     for one in problems:
         why[one.line].append(f"{one.column}：{one.what}" if one.column else one.what)
+    for group in (
+        group for column in quantities if column < len(sheet.head) for group in find_groups(sheet.lines, column)
+    ):
+        if any(line.number in why for line in group):
+            for line in group:
+                why.setdefault(line.number, [_("和有错的一行合用一格，一起退回。")])
+    if sheet.overflow_head in sheet.head and sheet.overflow and (choices or {}).get(commas.KEY) != commas.JOIN:
+        sheet = commas.split_overflow(sheet)
     more = [name for name in more if name not in sheet.head]
     head = [*sheet.head, *more, _("哪里不对")]
     blank = [Cell("")] * len(more)
     rows = [[*line.cells, *blank, Cell("；".join(why[line.number]))] for line in sheet.lines if line.number in why]
-    return _xlsx(head, rows) if data.startswith(WRITTEN_BY_EXCEL) else _csv(data, head, rows)
+    # Columns that were only left unread need no line: the same headings recall that (`memory.py`).
+    carried = CHOICES + json.dumps(choices, ensure_ascii=False) if choices and (more or any(choices.values())) else ""
+    above = [text[:MOST_SIGNS] for text in (sheet.title, carried) if text]
+    if not data.startswith(WRITTEN_BY_EXCEL):
+        return _csv(data, above, head, rows)
+    every = [cell for row in rows for cell in row]
+    if any(cell.date and _moment(cell) is None for cell in every) and not any(cell.group for cell in every):
+        return _csv(b"", above, head, rows)  # 3月12日 of a web page: a workbook has no date without a year
+    return _xlsx(above, head, rows)
 
 
-def _csv(data: bytes, head: Sequence[str], rows: Iterable[Sequence[Cell]]) -> File:
+def _csv(data: bytes, above: Sequence[str], head: Sequence[str], rows: Iterable[Sequence[Cell]]) -> File:
     """With the separator and in the encoding of the file that came."""
     encoding, mark = _encoding(data)
-    separator = max(",\t;", key=data[:2000].decode(encoding, "replace").partition("\n")[0].count)
+    separator = max(",\t;", key=data[:2000].decode(encoding, "replace").count)
     out = io.StringIO(newline="")
     writer = csv.writer(out, delimiter=separator)
-    writer.writerow(head)
+    writer.writerows([guarded(text), *[""] * (len(head) - 1)] for text in above)
+    writer.writerow(map(guarded, head))
     writer.writerows([guarded(cell.text) for cell in row] for row in rows)
     return File(mark + out.getvalue().encode(encoding, "replace"), f"text/csv; charset={encoding}", "csv")
 
@@ -100,31 +172,70 @@ def _encoding(data: bytes) -> tuple[str, bytes]:
     return "utf-8", BOM_UTF8
 
 
-def _xlsx(head: Sequence[str], rows: Iterable[Sequence[Cell]]) -> File:
-    """Texts as texts, so that no nought is lost and no cell is a formula; numbers stay the numbers they were."""
+def _xlsx(above: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[Cell]]) -> File:
+    """Texts as texts, so that no nought is lost and no cell is a formula; numbers and dates stay what they were."""
     from openpyxl import Workbook  # noqa: PLC0415 - slow to load
     from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415
-    from openpyxl.styles import Alignment  # noqa: PLC0415
+    from openpyxl.styles import Alignment, Font  # noqa: PLC0415
     from openpyxl.utils import get_column_letter  # noqa: PLC0415
+    from openpyxl.worksheet.cell_range import CellRange, MultiCellRange  # noqa: PLC0415
 
-    def text(words: str) -> object:
-        cell = WriteOnlyCell(page, value=words)
-        cell.data_type, cell.number_format, cell.alignment = "s", "@", Alignment(wrap_text=True, vertical="top")
-        return cell
+    struck = cells.struck(Cell("x")).fault
+    wrapped, strike = Alignment(wrap_text=True, vertical="top"), Font(strike=True)
+
+    def write(cell: Cell, *, wrap: bool = True) -> object:
+        value, form = _value(cell, struck=cell.fault == struck)
+        written = WriteOnlyCell(page, value=value)
+        written.number_format = form
+        if isinstance(value, str):
+            written.data_type = "s"
+            if wrap:
+                written.alignment = wrapped
+        if cell.fault == struck:
+            written.font = strike
+        return written
 
     book = Workbook(write_only=True)
     page = book.create_sheet()
     page.column_dimensions[get_column_letter(len(head))].width = WIDE
-    page.append([text(name) for name in head])
+    for text in above:
+        page.append([write(Cell(text), wrap=False)])
+    page.append([write(Cell(name)) for name in head])
     for row in rows:
-        page.append([_number(cell.text) if cell.number else text(cell.text) for cell in row])
+        page.append([write(cell) for cell in row])
+    areas = _merged_areas(rows, len(above) + 2)
+    page.merged_cells = MultiCellRange({CellRange(None, column, top, column, bottom) for column, top, bottom in areas})
     out = io.BytesIO()
     book.save(out)
     return File(out.getvalue(), EXCEL, "xlsx")
 
 
-def _number(text: str) -> float | int | str:
-    try:
-        return int(text) if text.isdigit() else float(text)
-    except ValueError:
-        return text
+def _merged_areas(rows: Sequence[Sequence[Cell]], first: int) -> Iterator[tuple[int, int, int]]:
+    """Column, first and last row of the cells that were merged, counted from 1; the rows begin at `first`."""
+    for column, below in enumerate(zip(*rows, strict=True), start=1):
+        top = first
+        for group, run in groupby(cell.group for cell in below):
+            size = len(list(run))
+            if group and size > 1:
+                yield column, top, top + size - 1
+            top += size
+
+
+def _moment(cell: Cell) -> datetime | None:
+    with suppress(ValueError):
+        return datetime.fromisoformat(cell.text)
+    return None
+
+
+def _value(cell: Cell, *, struck: bool) -> tuple[Any, str]:
+    """The value and number format that give this cell again."""
+    text = cell.text
+    if cell.date and (moment := _moment(cell)):
+        return moment, "m-d" if cell.typed else "yyyy-mm-dd hh:mm:ss" if " " in text else "yyyy-mm-dd"
+    rounded = cell.fault and not struck and text.isdecimal()
+    if cell.number or cell.format or rounded:
+        with suppress(ValueError):
+            return int(text) if text.isdecimal() else float(text), cell.format or "0"
+    if cell.fault and not struck and text.startswith("="):  # never computed; as a text it would pass for a name
+        text = "#VALUE!"
+    return re.sub(r"[\x00-\x08\x0b\x0c\x0e-\x1f]", lambda sign: f"_x{ord(sign[0]):04X}_", text), "@"

@@ -30,6 +30,8 @@ class Staged:
     sheet: str = ""
     coordinates: str = ""
     answers: dict[str, str] = field(default_factory=dict)
+    choices: dict[str, str] = field(default_factory=dict)  # what its returned rows take along
+    quantities: list[int] = field(default_factory=list)  # the columns that hold them
 
     @property
     def path(self) -> Path:

@@ -1,42 +1,148 @@
-"""Comparing a sheet's own lines of totals with the sums of its rows."""
+"""Comparing a sheet's own totals with its rows. A total that disagrees stops the import until somebody confirms."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+import re
+from bisect import bisect_left
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from itertools import accumulate
 
 from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
-from mulin.project.spreadsheet import Sheet
+from mulin.project.imports.quantities import Measure, quantity_columns, unit_code
+from mulin.project.imports.questions import Draft, Question
+from mulin.project.spreadsheet import Line
 from mulin.project.spreadsheet.entries import named_total
 
-
-def apart(sheet: Sheet) -> Sheet:
-    """The sheet with every line that calls itself a total among its totals: no asset or tenant is called 合计."""
-    more = [line for line in sheet.lines if named_total(line)]
-    if not more:
-        return sheet
-    lines = tuple(line for line in sheet.lines if line not in more)
-    return replace(sheet, lines=lines, totals=tuple(sorted([*sheet.totals, *more], key=lambda line: line.number)))
+KEY = "total:"
+MOST_NAMED = 3
+_ROWS_COUNTED = re.compile(r"(?<![\d.,男女])(\d{1,6})\s*[人名条家项份处]")
 
 
-def differences(sheet: Sheet, column: int, read: Callable[[str], int], say: Callable[[int], str]) -> Iterator[str]:
-    """A sentence for each total of a column that is the sum neither of its own part nor of the whole list."""
-    values: dict[int, int] = {}
-    for line in (*sheet.lines, *sheet.totals):
-        with suppress(Refusal, IndexError):  # a wrong cell is told with its row
-            values[line.number] = read(line.cells[column].text)
-    rows, since = [line.number for line in sheet.lines], 0
-    whole = sum(values.get(number, 0) for number in rows)
-    for total in sheet.totals:
-        part = sum(values.get(number, 0) for number in rows if since < number < total.number)
-        since, written = total.number, values.get(total.number)
-        if written is not None and written not in {part, whole}:
-            added = part if any("小计" in cell.text for cell in total.cells) else whole
-            facts = {"written": say(written), "added": say(added), "gap": say(abs(written - added))}
-            said = _(
-                "第 %(line)s 行“%(column)s”的合计写着 %(written)s，各行加起来是 %(added)s，差 %(gap)s。请会计核对。"
-            )
-            yield said % {**facts, "line": total.number, "column": sheet.head[column]}
+def set_totals_apart(draft: Draft) -> None:
+    """Take every row that calls itself a total for one, whatever else it holds: no asset or shop is called 合计."""
+    more = {line.number: line for line in draft.sheet.lines if named_total(line)}
+    if more:
+        lines = tuple(line for line in draft.sheet.lines if line.number not in more)
+        totals = tuple(sorted([*draft.sheet.totals, *more.values()], key=lambda line: line.number))
+        draft.sheet = replace(draft.sheet, lines=lines, totals=totals)
+        named = _("、").join(_("第 %(line)s 行") % {"line": number} for number in list(more)[:10])
+        draft.tell(_("合计没有当作名单里的一条：%(lines)s。") % {"lines": named})
+
+
+class Sums:
+    """The sums that a line of totals may stand for: the whole list, or the rows up to or from another total."""
+
+    def __init__(self, values: Mapping[int, int], totals: Sequence[Line], slack: int = 0) -> None:
+        numbers, running = list(values), [0, *accumulate(values.values())]
+        self.whole, self._slack = running[-1], slack
+        self._above = {total.number: running[bisect_left(numbers, total.number)] for total in totals}
+        self._marks = [0, *self._above.values(), self.whole]
+        self._part = {number: above - self._marks[at] for at, (number, above) in enumerate(self._above.items())}
+
+    def agrees(self, total: Line, written: int) -> bool:
+        """Whether a total is one of these sums."""
+        here = self._above[total.number]
+        if not written:
+            return not self._part[total.number]
+        return (
+            abs(written - self.whole) <= self._slack or self._is_mark(here - written) or self._is_mark(here + written)
+        )
+
+    def expected(self, total: Line) -> int:
+        """The sum that a total is compared with in a message."""
+        return self._part[total.number] if any("小计" in cell.text for cell in total.cells) else self.whole
+
+    def _is_mark(self, value: int) -> bool:
+        at = bisect_left(self._marks, value - self._slack)
+        return at < len(self._marks) and self._marks[at] <= value + self._slack
+
+
+def confirm_totals(draft: Draft) -> None:
+    """Ask about each total that is not the sum of its rows."""
+    if not draft.sheet.totals:
+        return
+    for code, column, measure in quantity_columns(draft):
+        head = draft.sheet.head[column]
+        unit = draft.asked.get(f"unit:{head}")
+        if unit is None or unit.answer:
+            _confirm(draft, head, list(_compare_column(draft, code, measure)))
+    _confirm(draft, "rows", list(_compare_rows(draft)))
+
+
+def _confirm(draft: Draft, name: str, differences: Sequence[str]) -> None:
+    if differences:
+        text = "".join(differences[:MOST_NAMED]) + ("…" if differences[MOST_NAMED:] else "")
+        advice = _("可能有一行写错了、漏了或者被隐藏了。要改，请改好文件再上传。")
+        choices = (("rows", _("核对过了，照各行写的存")),)
+        draft.ask(Question(f"{KEY}{name}", text, choices, evidence=advice, remember=False))
+
+
+def _compare_column(draft: Draft, code: str, measure: Measure) -> Iterator[str]:
+    """A sentence for each total of a column that disagrees."""
+    column, values, rounded, unread = draft.mapped[code], dict[int, int](), 0, 0
+    groups = set()
+    for line in draft.all_lines:
+        text, cell = draft.row_text(line, code), line.cells[column]
+        if cell.group and cell.group in groups:
+            continue
+        groups.add(cell.group)
+        if not text and cell.text[:1].isdecimal():  # a column of areas and numbers of things
+            return
+        try:
+            quantity = measure.read(text or ("1" if code == "count" else "0"), draft.row_text(line, unit_code(code)))
+        except Refusal:
+            unread += bool(text)
+            continue
+        values[line.number], rounded = quantity.hundredths, rounded + quantity.rounded
+    if unread and not values:  # each of these rows goes back with its reason
+        return
+    sums = Sums(values, draft.sheet.totals, slack=rounded // 2 + bool(rounded))
+    for total in draft.sheet.totals:
+        readings = _read_total(draft, total, code, measure)
+        if readings and not any(sums.agrees(total, written) for written in readings):
+            written, added = readings[0], sums.expected(total)
+            said = _("第 %(line)s 行“%(column)s”的合计写着 %(written)s，各行加起来是 %(added)s，差 %(gap)s。")
+            figures = {"written": written, "added": added, "gap": abs(written - added)}
+            said %= {"line": total.number, "column": draft.sheet.head[column]} | {
+                name: measure.show(value) for name, value in figures.items()
+            }
+            yield said + (_("有 %(n)s 格没看懂，没有算。") % {"n": unread} if unread else "")
+
+
+def _read_total(draft: Draft, total: Line, code: str, measure: Measure) -> list[int]:
+    """What a total may say: in the unit of its column or of its label, else in any."""
+    column, found = draft.mapped[code], []
+    text = total.cells[column].text.lstrip("共计") if column < len(total.cells) else ""
+    label = next(cell.text for cell in total.cells if cell.text)
+    unit = draft.row_text(total, unit_code(code))
+    units = [unit, *(one for one in measure.units if one in label)] if unit else measure.units or [""]
+    for one in units if text else ():
+        with suppress(Refusal):
+            found.append(measure.read(text, one).hundredths)
+    return found
+
+
+def _compare_rows(draft: Draft) -> Iterator[str]:
+    """A sentence for each total such as 共 35 人 that counts neither the rows nor adds up a column."""
+    lines, totals = draft.all_lines, draft.sheet.totals
+    counts = {
+        total.number: [int(count) for cell in total.cells for count in _ROWS_COUNTED.findall(cell.text)]
+        for total in totals
+    }
+    if not any(counts.values()):
+        return
+    rows = Sums({line.number: 1 for line in lines}, totals)
+    every = [rows]
+    for column in range(len(draft.sheet.head)):
+        cells = [(line.number, line.cells[column]) for line in lines]
+        figures = ((number, cell.text.rstrip("人名条家项份处")) for number, cell in cells if cell.group in {0, number})
+        every.append(Sums({n: int(text) for n, text in figures if text.isdecimal() and len(text) < 7}, totals))
+        every.append(Sums({number: 1 for number, cell in cells if cell.text and cell.group in {0, number}}, totals))
+    for total in totals:
+        if counts[total.number] and not any(sums.agrees(total, n) for n in counts[total.number] for sums in every):
+            said = _("第 %(line)s 行的合计写着 %(written)s，名单里是 %(added)s 行。")
+            yield said % {"line": total.number, "written": counts[total.number][0], "added": rows.expected(total)}

@@ -184,7 +184,9 @@ def left_out(request: Request, uuid: UUID) -> HttpResponse:
     upload, kind = mine(request, uuid)
     data, problems = upload.data, staging.problems_of(upload.uuid)
     sheet = returned.without_reasons(read(data, sheet=upload.sheet, longest=kind.longest))
-    file = returned.build(data, sheet, problems, more=_asked(kind, problems))
+    file = returned.build(
+        data, sheet, problems, more=_asked(kind, problems), choices=upload.choices, quantities=upload.quantities
+    )
     response = HttpResponse(file.data, content_type=file.kind)
     # These are rows of her own upload that were not stored: Mulin holds nothing on the people in them.
     return as_download(response, f"left-out.{file.ending}", discloses=NOBODY)

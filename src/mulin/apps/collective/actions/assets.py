@@ -23,16 +23,31 @@ class Inventory:
 
     def __init__(self, books: Books) -> None:
         self.rows = list(books.assets.order_by("pk"))
-        self._coded = {name_key(row.code): row for row in self.rows if row.code}
+        self._coded: dict[str, list[Asset]] = defaultdict(list)  # each of the accountant's forms may have a number 1
         self._named: dict[str, list[Asset]] = defaultdict(list)
         for row in self.rows:
             self._named[name_key(row.name)].append(row)
+            self._coded[name_key(row.code)].append(row)
+
+    def coded(self, code: str) -> list[Asset]:
+        """Those with that code."""
+        return self._coded.get(name_key(code), []) if name_key(code) else []
+
+    def called(self, name: str) -> list[Asset]:
+        """Those of that name."""
+        return self._named.get(name_key(name), [])
 
     def known(self, code: str, name: str, where: str) -> Asset | None:
         """The one that a line of a sheet means: by its code, else by its name and, where given, its place."""
-        if code and name_key(code) in self._coded:
-            return self._coded[name_key(code)]
-        found = [row for row in self._named.get(name_key(name), ()) if not (code and row.code)]
+        if coded := self.coded(code):
+            coded = [row for row in coded if name_key(row.name) == name_key(name)] or coded
+            names = _("、").join(row.name for row in coded[:5])
+            need(
+                len(coded) == 1,
+                _("编号是“%(code)s”的资产不止一项（%(names)s），请写名称。") % {"code": code, "names": names},
+            )
+            return coded[0]
+        found = [row for row in self.called(name) if not (code and row.code)]
         if where:
             there = [row for row in found if name_key(row.where) == name_key(where)]
             found = there or [row for row in found if not row.where]
@@ -42,7 +57,7 @@ class Inventory:
 
     def named(self, text: str) -> Asset:
         """The one that a contract names by code or name."""
-        found = self._coded.get(name_key(text)) or self.known("", text, "")
+        found = self.known(text if self.coded(text) else "", text, "")
         if found is None:
             raise Refusal(_("资产清单里没有“%(text)s”。请先导入资产，再照那里的编号或名称写。") % {"text": text[:40]})
         return found

@@ -47,7 +47,8 @@ class Lettings:
         need(row.ends_on.year - row.starts_on.year <= LONGEST_LISTED, _("请核对起止的年份。"))
         need(rent.yearly_on(row.terms, row.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
         self._by_ground(row, assets)
-        for asset in assets:
+        taken = [] if row.state == State.DROPPED else assets  # an old contract that is listed as ended takes nothing
+        for asset in taken:
             for other in self.of[asset.pk]:
                 if other.starts_on < row.ends_on and row.starts_on < other.ends_on:
                     raise Refusal(_overlap(asset, row, other))
@@ -59,7 +60,7 @@ class Lettings:
             row.area = sum(asset.area for asset in assets) if all(asset.area for asset in assets) else 0
         named = (name for name in self.board if len(name_key(name)) > 1 and name_key(name) in name_key(row.tenant))
         row.insider = row.insider or next(named, "")
-        for asset in assets:
+        for asset in taken:
             self.of[asset.pk].append(row)
 
     def _by_ground(self, row: Contract, assets: Sequence[Asset]) -> None:
@@ -122,7 +123,8 @@ def write(*, books: Books, contracts: Sequence[Written], by: Viewer, now: dateti
         lettings = Lettings(books, held.today)
         for row, assets in contracts:
             lettings.admit(row, assets)
-            row.state = State.DRAFT if row.ground == Ground.RESOLUTION else State.SIGNED
+            if row.state != State.DROPPED:
+                row.state = State.DRAFT if row.ground == Ground.RESOLUTION else State.SIGNED
             _follow(row, {})
         rows = [row for row, _assets in contracts]
         threads = held.open_many("contract", ((f"{row.what}的合同", row.state) for row in rows))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from fractions import Fraction
 from functools import lru_cache
 
 from django.utils.translation import gettext as _
@@ -27,30 +26,17 @@ _RISE = re.compile(
 )
 
 
-def area_unit(text: str) -> Fraction | None:
-    """Square metres in the unit that a cell or the head of a column names."""
-    unit = typed.find_area_unit(text)
-    return None if unit.startswith("万") else typed.AREA_UNITS.get(unit)
+def area(text: str) -> int:
+    """Hundredths of a square metre, from a text that names its unit."""
+    return typed.read_area(text).hundredths
 
 
-def area(text: str, unit: Fraction | None = None) -> int:
-    """Hundredths of a square metre; a bare figure counts `unit` square metres."""
-    return typed.read_area(text, next((name for name, size in typed.AREA_UNITS.items() if size == unit), "")).hundredths
-
-
-def fen(text: str, head: str = "") -> int:
-    """A sum that may be nought; a bare figure is in the unit that the head of its column names.
-
-    >>> fen("1.25", "原值（万元）"), fen("800元", "原值（万元）"), fen("¥1,234.50")
-    (1250000, 80000, 123450)
-    """
-    return typed.read_sum(text, next((f"{sign}元" for sign in "亿万千" if sign in head), "元")).hundredths
-
-
-def yearly(text: str, head: str) -> int:
+def yearly(text: str, head: str, unit: str = "元") -> int:
     """A year's rent from a cell, or the head of its column, that says for how long the sum is.
 
-    >>> yearly("1500元/月", "租金"), yearly("1.8", "年租金（万元）")
+    A bare figure is in `unit`.
+
+    >>> yearly("1500元/月", "租金"), yearly("1.8", "年租金", "万元")
     (1800000, 1800000)
     """
     figure, _slash, per = typed.plain_value(text).partition("/")
@@ -61,7 +47,7 @@ def yearly(text: str, head: str) -> int:
     if len(periods) != 1 or _SEVERAL.search(typed.arabic(where)):
         said = _("“%(text)s”是一年的还是一个月的？请把这一列叫作“年租金”，或者写成 1500元/月。")
         raise typed.refuse(said, text)
-    return fen(figure, head) * periods.pop()
+    return typed.read_sum(figure, unit).hundredths * periods.pop()
 
 
 @lru_cache(maxsize=64)

@@ -1,0 +1,311 @@
+"""The accountant's list of a collective's assets."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from copy import copy
+from typing import Any, NamedTuple
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.collective import wording
+from mulin.apps.collective.actions import assets
+from mulin.apps.collective.models import Asset, Books
+from mulin.core import typed
+from mulin.core.places.normal import name_key
+from mulin.core.refusals import Refusal, need
+from mulin.project.imports import collective_words as words
+from mulin.project.imports.atlas import Atlas
+from mulin.project.imports.collective_books import BooksListImport, Owners, clean_text, read_if_filled
+from mulin.project.imports.fields import ASSETS, NOTHING, Mapped, head_key
+from mulin.project.imports.journal import Journal
+from mulin.project.imports.plan import Plan, Progress, Row, Wrong
+from mulin.project.imports.quantities import unit_code
+from mulin.project.imports.questions import Draft, Question
+from mulin.project.imports.row_numbers import Agreement, find_row_numbers
+from mulin.project.spreadsheet import Line, Sheet
+
+NAMED = 10
+NUMBERS, SAME_LIST, OTHER_LIST = "numbers", "same", "other"
+EXTENT, WHOLE, PART = "extent", "whole", "part"
+_COUNT_OR_AREA = {"数量或建筑面积", "数量或面积", "数量面积"}
+_HAVE_AREA = {Asset.Kind.LAND, Asset.Kind.BUILDING, Asset.Kind.SHOP, Asset.Kind.POND}
+_USES = {"自用": "自用", "闲置": "闲置", **dict.fromkeys(("出租", "出租或出借", "对象", "出租对象"), "出租")}
+_UNTICKED = {"", "否", "×", "x", "0", *NOTHING}
+
+
+def read_inventory_form(draft: Draft) -> None:
+    """Read the columns of the state's inventory form (清产核资): uses that are ticked, and 数量或建筑面积."""
+    keys = [head_key(head) for head in draft.sheet.head]
+    uses = {column: _USES[key] for column, key in enumerate(keys) if key in _USES}
+    if "state" not in draft.mapped and len(set(uses.values())) > 1:
+        for line in draft.sheet.lines:
+            ticked = {use for column, use in uses.items() if line.cells[column].text.lower() not in _UNTICKED}
+            draft.set_text(line.number, "state", "、".join(sorted(ticked)))
+        draft.mark_read(*uses)
+    columns = [column for column, key in enumerate(keys) if key in _COUNT_OR_AREA]
+    if "area" not in draft.mapped and columns:
+        _choose_area_column(draft, columns)
+    if draft.mapped.get("area") in columns:
+        for line in draft.sheet.lines:
+            if _counts_things(draft, line):
+                draft.set_text(line.number, "area", "")
+
+
+def _choose_area_column(draft: Draft, columns: list[int]) -> None:
+    alike = all(len({line.cells[column].text for column in columns}) == 1 for line in draft.sheet.lines)
+    question = Question(
+        "column:area",
+        _("面积读哪一列？只读土地、房屋、店面和水面的，别的资产在这一列写的是数量。"),
+        (*((str(column), draft.sheet.head[column]) for column in columns), ("none", _("不读面积"))),
+        preselected=str(columns[0]) if alike else "",
+        evidence="" if alike else _("这几列的数不一样。"),
+    )
+    if (answer := draft.ask(question)).isdecimal():
+        draft.mapped["area"] = int(answer)
+
+
+def _counts_things(draft: Draft, line: Line) -> bool:
+    """Whether the figure under 数量或建筑面积 is a number of things: three pumps, one house."""
+    text = draft.row_text(line, "area")
+    if typed.find_area_unit(text):
+        return False
+    with suppress(Refusal):
+        return text == "1" or words.kind(draft.row_text(line, "kind"), draft.row_text(line, "name")) not in _HAVE_AREA
+    return False
+
+
+class Listed(NamedTuple):
+    """What tells which asset a row means."""
+
+    line: int
+    code: str
+    name: str
+    where: str
+
+
+class Matching:
+    """Finds the stored assets that the rows of one group mean.
+
+    A code identifies an asset. A number that may only count the rows of its form does so together with the name.
+    """
+
+    def __init__(self, books: Books, rows: list[Listed]) -> None:
+        self.inventory, self.rows = assets.Inventory(books), rows
+        self.numbers = find_row_numbers(row.code for row in rows)
+        self._names, self._codes = {name_key(row.name) for row in rows}, {name_key(row.code) for row in rows}
+        self._unmoved = {asset.pk for row in rows for asset in self._exact(row)}
+        self._mostly_known = 2 * sum(bool(self.inventory.called(row.name)) for row in rows) > len(rows)
+
+    def _exact(self, row: Listed) -> list[Asset]:
+        return [asset for asset in self.inventory.coded(row.code) if name_key(asset.name) == name_key(row.name)]
+
+    def _renumbered(self, row: Listed) -> list[Asset]:
+        """The assets of that name that had no number, or had another one before the form's rows shifted."""
+        taken = bool(self.inventory.coded(row.code))
+        return [
+            asset
+            for asset in self.inventory.called(row.name)
+            if asset.pk not in self._unmoved
+            and _may_be_at(asset, row.where)
+            and (not asset.code or (self._mostly_known and (taken or name_key(asset.code) in self._codes)))
+        ]
+
+    def _replaced(self, row: Listed) -> list[Asset]:
+        """The assets with that number whose names the list does not have."""
+        return [asset for asset in self.inventory.coded(row.code) if name_key(asset.name) not in self._names]
+
+    def find(self, row: Listed, *, other_list: bool) -> Asset | None:
+        """The asset that a row means; None for a new one."""
+        if row.code not in self.numbers:
+            return self.inventory.known(row.code, row.name, row.where)
+        exact = self._exact(row)
+        found = [asset for asset in exact if _may_be_at(asset, row.where)] or ([] if other_list else exact)
+        found = found or self._renumbered(row) or ([] if other_list else self._replaced(row))
+        need(len(found) < 2, _("叫“%(name)s”的资产不止一项，请写编号。") % {"name": row.name})
+        return found[0] if found else None
+
+    def find_clashes(self) -> Iterator[tuple[Listed, Asset]]:
+        """The rows with a new name under whose number another asset is stored."""
+        for row in self.rows:
+            if row.code in self.numbers and not (self._exact(row) or self._renumbered(row)):
+                yield from ((row, asset) for asset in self._replaced(row)[:1])
+
+    def looks_like_another_list(self) -> bool:
+        """Whether too few rows have the name that is stored under their number."""
+        return Agreement(len(self._unmoved), sum(1 for _clash in self.find_clashes())).is_another_list
+
+    def find_missing(self, *, other_list: bool) -> list[Asset]:
+        """The stored assets that no row means."""
+        meant = set()
+        for row in self.rows:
+            with suppress(Refusal):  # reported with its row
+                meant.add(self.find(row, other_list=other_list))
+        return [asset for asset in self.inventory.rows if asset not in meant and asset.state != Asset.State.GONE]
+
+
+def _may_be_at(asset: Asset, where: str) -> bool:
+    return not (where and asset.where) or name_key(where) == name_key(asset.where)
+
+
+def _match(sheet: Sheet, text_of: Callable[[Line, str], str], owners: Owners) -> dict[Books, Matching]:
+    rows: dict[Books, list[Listed]] = defaultdict(list)
+    for line in sheet.lines:
+        with suppress(Wrong):  # reported with its row
+            listed = Listed(line.number, *(text_of(line, code) for code in ("code", "name", "where")))
+            rows[owners.find(text_of(line, "owner"))].append(listed)
+    return {books: Matching(books, some) for books, some in rows.items()}
+
+
+def ask_about_stored_assets(draft: Draft) -> None:
+    """Ask whether row numbers are those of the stored assets, and whether the list is meant to hold all assets."""
+    matchings = _match(draft.sheet, draft.row_text, Owners(draft.by, draft.community, Atlas(doors=False))).values()
+    other_list = False
+    if clashes := [clash for one in matchings for clash in one.find_clashes()]:
+        another = any(one.looks_like_another_list() for one in matchings)
+        other_list = draft.ask(_question_on_numbers(clashes, another=another)) == OTHER_LIST
+    missing = {one: one.find_missing(other_list=other_list) for one in matchings if not draft.sheet.partial}
+    if lacking := [asset for some in missing.values() for asset in some]:
+        stored = sum(asset.state != Asset.State.GONE for one in missing for asset in one.inventory.rows)
+        shared_numbers = any(one.inventory.coded(asset.code)[1:] for one, some in missing.items() for asset in some)
+        draft.ask(_question_on_extent(lacking, part=other_list or shared_numbers or len(lacking) == stored))
+
+
+def _question_on_numbers(clashes: list[tuple[Listed, Asset]], *, another: bool) -> Question:
+    row, asset = clashes[0]
+    text = _(
+        "第 %(line)s 行的 %(code)s 号是“%(name)s”，已经登记的 %(code)s 号是“%(stored)s”"
+        "（这样的有 %(n)s 行）。是同一项吗？"
+    )
+    return Question(
+        NUMBERS,
+        text % {"line": row.line, "code": row.code, "name": row.name[:40], "stored": asset.name, "n": len(clashes)},
+        ((OTHER_LIST, _("不是：另外登记，原来的不动")), (SAME_LIST, _("是：照这份表改名"))),
+        preselected=OTHER_LIST if another else SAME_LIST,
+        evidence=_("编号和名称多数对不上，像是另一份表。") if another else _("别的行的编号和名称多数对得上。"),
+        remember=False,
+    )
+
+
+def _question_on_extent(lacking: list[Asset], *, part: bool) -> Question:
+    names = _("、").join(asset.name for asset in lacking[:3]) + ("…" if lacking[3:] else "")
+    return Question(
+        EXTENT,
+        _("已经登记的 %(n)s 项（%(names)s）不在这份表上。这份表是全部资产吗？") % {"n": len(lacking), "names": names},
+        ((WHOLE, _("是全部：不在表上的要查去向")), (PART, _("只是一部分：别的不动"))),
+        preselected=PART if part else WHOLE,
+        evidence=_("它们像是记在另一份表上的。") if part else "",
+        remember=False,
+    )
+
+
+class AssetsImport(BooksListImport):
+    """An asset is known by its code, else by its name. An empty cell leaves what is there."""
+
+    fields = ASSETS
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+        """Every mistake, and the assets that a whole list no longer has."""
+        answers, fields = sheet.answers or {}, {one.code: one for one in ASSETS}
+
+        def text_of(line: Line, code: str) -> str:
+            return fields[code].cell(line.cells[mapped[code]]).text if code in mapped else ""
+
+        self.other_list = answers.get(NUMBERS) == OTHER_LIST
+        self.matchings = _match(sheet, text_of, self.owners)
+        self.strange = {books for books, one in self.matchings.items() if one.looks_like_another_list()}
+        self.rows: dict[Books, list[Asset]] = defaultdict(list)
+        self.seen: set[object] = set()
+        plan = super().check(sheet, mapped, progress)
+        self.missing = {
+            books: one.find_missing(other_list=self.other_list)
+            for books, one in self.matchings.items()
+            if not sheet.partial and answers.get(EXTENT) == WHOLE
+        }
+        if lacking := [one.name for some in self.missing.values() for one in some]:
+            said = _("原来的 %(n)s 项不在这份表上：%(names)s。它们不会被删掉，存好以后请说明去向。")
+            names = _("、").join(lacking[:NAMED]) + ("…" if lacking[NAMED:] else "")
+            plan.notes.append(said % {"n": len(lacking), "names": names})
+        return plan
+
+    def _find(self, row: Row, books: Books) -> Asset | None:
+        """The stored asset that a row means; a second row for one asset is a mistake."""
+        matching, listed = self.matchings[books], Listed(row.line, *map(row.text, ("code", "name", "where")))
+        known = row.read("name", None, lambda: matching.find(listed, other_list=self.other_list))
+        by_name = name_key(f"{listed.name}@{listed.where}")
+        new = (name_key(listed.code), by_name if not listed.code or listed.code in matching.numbers else "")
+        mark = known.pk if known else (books.pk, new)
+        if mark in self.seen:
+            row.faults.setdefault("name", _("和前面一行重复了。"))
+        self.seen.add(mark)
+        return known
+
+    def take(self, row: Row, books: Books) -> str:
+        """Read one row."""
+        known = self._find(row, books)
+        said = {
+            code: row.read(code, "", clean_text, row.text(code), most)
+            for code, most in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40))
+        }
+        facts = said | {
+            "kind": read_if_filled(row, "kind", "", words.kind, row.text("name")),
+            "state": read_if_filled(row, "state", "", words.state),
+            "area": read_if_filled(row, "area", None, _read_area, row.text(unit_code("area"))),
+            "fen": read_if_filled(row, "fen", None, _read_sum, row.text(unit_code("fen"))),
+        }
+        if row.faults:
+            return ""
+        given = {name: value for name, value in facts.items() if value not in (None, "")}
+        if known is None:
+            self.rows[books].append(Asset(**given))
+            return "new"
+        after = _changed(row, known, given)
+        if row.changes and self.other_list and books in self.strange and known.code:
+            why = _(
+                "另一份表的 %(code)s 号也叫这个名字。是同一项，请把这一行单独再传一次；是另一项，请写上不同的名称。"
+            )
+            raise Wrong("name", why % {"code": known.code})
+        if row.changes:
+            self.rows[books].append(after)
+        return "changed" if row.changes else "same"
+
+    def write(self, journal: Journal) -> None:
+        """Write what was checked."""
+        for books in self.matchings:
+            rows, missing = self.rows[books], self.missing.get(books, [])
+            journal.changing(Asset, [row.pk for row in (*rows, *missing) if row.pk])
+            assets.list_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
+            journal.made(rows)
+
+
+def _read_area(text: str, unit: str) -> int:
+    return typed.read_area(text, unit).hundredths
+
+
+def _read_sum(text: str, unit: str) -> int:
+    return typed.read_sum(text, unit).hundredths
+
+
+def _changed(row: Row, known: Asset, given: dict[str, Any]) -> Asset:
+    """The asset as the row says; each difference is noted."""
+    after = copy(known)
+    for name, value in given.items():
+        if name != "state" or known.state != Asset.State.GONE or not known.note:  # the keeper's word stands
+            setattr(after, name, value)
+    for field in ASSETS:
+        if field.code in given:
+            row.change(known.name, field.label, _shown(known, field.code), _shown(after, field.code))
+    if known.missing_on:
+        row.change(known.name, _("使用情况"), _("会计的新表上没有了"), _("还在，照旧"))
+        after.missing_on = None
+    return after
+
+
+def _shown(row: Asset, name: str) -> str:
+    value = getattr(row, name)
+    ways: dict[str, Any] = {"area": wording.area, "fen": wording.yuan, "kind": Asset.Kind, "state": Asset.State}
+    shown = ways.get(name)
+    said = shown(value) if shown and value else value or ""
+    return str(getattr(said, "label", said))

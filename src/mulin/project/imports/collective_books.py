@@ -1,0 +1,94 @@
+"""What the accountant's lists share: each row belongs to some group's books."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from functools import cache
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.collective.models import Books
+from mulin.apps.collective.policies import VERB
+from mulin.core import typed
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.places.models import Place
+from mulin.core.places.normal import name_key, tidy
+from mulin.core.records.days import local_day
+from mulin.core.refusals import at_most
+from mulin.project.imports.atlas import Atlas
+from mulin.project.imports.fields import STAKES, Field, Mapped
+from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
+from mulin.project.spreadsheet import Sheet
+
+
+def clean_text(text: str, most: int) -> str:
+    """A tidied text of at most so many characters."""
+    return at_most(tidy(text), most)
+
+
+def read_if_filled(row: Row, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
+    """What `read` makes of a cell; `otherwise` for an empty or a wrong one."""
+    return row.read(code, otherwise, read, row.text(code), *more) if row.text(code) else otherwise
+
+
+class Owners:
+    """Finds the books of a row: those it names, or the only ones of its village."""
+
+    def __init__(self, by: Viewer, community: Place | None, atlas: Atlas) -> None:
+        self._by, self._community, self._atlas = by, community, atlas
+        self._all = list(Books.objects.select_related("group", "thread").order_by("pk"))
+        self._found: dict[str, Books] = {}
+
+    def find(self, text: str) -> Books:
+        """The books of a row with this text in its owner's column.
+
+        Raises
+        ------
+        Wrong
+            There are none, or several, or the user may not keep them.
+        """
+        if text not in self._found:
+            self._found[text] = self._search(tidy(text))
+        return self._found[text]
+
+    def _search(self, text: str) -> Books:
+        found = [one for one in self._all if text and one.group.name_key == name_key(text)]
+        if not found:
+            place = self._atlas.called(text) if text else self._community
+            found = [one for one in self._all if place and one.place_path.startswith(place.path)]
+            if not text and place is None:
+                found = [one for one in self._all if self._by.can(VERB, one.place_path)]
+        if not found:
+            raise Wrong("owner", _("这里还没有开始记账。请先在“集体资产”里给这个组织开始记账，名字要写得一样。"))
+        if len(found) > 1:
+            raise Wrong("owner", _("看不出是哪个组织的。请加一列“所属组织”写上全名，或者在下面选一个村。"))
+        if self._by.ref != SYSTEM.ref and not self._by.can(VERB, found[0].place_path):
+            raise Wrong("owner", _("%(name)s不归您登记。") % {"name": found[0].group.title})
+        return found[0]
+
+
+class BooksListImport:
+    """The check of a list whose rows belong to some group's books."""
+
+    fields: tuple[Field, ...]
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        self.by, self.now, self.today = by, now, local_day(now)
+        self.atlas = Atlas(doors=self.fields is STAKES)
+        self.owners = Owners(by, community, self.atlas)
+        self.day = cache(typed.day)  # many contracts begin and end on the same days
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+        """Every mistake of the list."""
+        return walk(sheet, self.fields, mapped, self._take, progress)
+
+    def _take(self, row: Row) -> str:
+        books = self.owners.find(row.text("owner"))
+        row.values["owner"] = books.group.title
+        return self.take(row, books)
+
+    def take(self, row: Row, books: Books) -> str:
+        """Read one row."""
+        raise NotImplementedError

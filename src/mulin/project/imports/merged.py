@@ -1,0 +1,66 @@
+"""A quantity in a cell that is merged over several rows is one quantity: it is never given to each of them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.project.imports.quantities import quantity_columns
+from mulin.project.imports.questions import Draft
+from mulin.project.spreadsheet import Line
+
+MOST_NAMED = 10
+
+
+def find_groups(lines: Iterable[Line], column: int) -> list[list[Line]]:
+    """The rows that share a merged cell in that column, where they are several."""
+    groups: dict[int, list[Line]] = defaultdict(list)
+    for line in lines:
+        if line.cells[column].group:
+            groups[line.cells[column].group].append(line)
+    return [group for group in groups.values() if len(group) > 1]
+
+
+def settle_merged_quantities(draft: Draft) -> None:
+    """Make one contract of rows that share their rent; send back the rows that share any other quantity."""
+    kept, joined = {line.number for line in draft.sheet.lines}, list[list[Line]]()
+    for code, column, _measure in quantity_columns(draft):
+        for group in find_groups(draft.all_lines, column):
+            if not draft.row_text(group[0], code):
+                continue
+            if code == "yearly" and all(line.number in kept for line in group) and _is_one_contract(draft, group):
+                joined.append(group)
+                continue
+            said = _(
+                "第 %(first)s 至 %(last)s 行合用一格“%(text)s”，这是几行一共的数。请拆开合并的格子，每一行写自己的数。"
+            )
+            why = said % {"first": group[0].number, "last": group[-1].number, "text": group[0].cells[column].text[:20]}
+            for line in group:
+                draft.send_back(line.number, code, why)
+    if joined:
+        _join_contracts(draft, joined)
+
+
+def _is_one_contract(draft: Draft, group: Sequence[Line]) -> bool:
+    """Whether the rows differ only in their assets; the later ones may leave the terms empty."""
+    first, assets = group[0], draft.mapped["assets"]
+    terms = [code for code in draft.mapped if code != "assets"]
+    return all(
+        line.cells[assets].text
+        and not line.cells[assets].fault
+        and draft.row_text(line, "ended") == draft.row_text(first, "ended")
+        and all(draft.row_text(line, code) in {"", draft.row_text(first, code)} for code in terms)
+        for line in group
+    )
+
+
+def _join_contracts(draft: Draft, groups: Sequence[Sequence[Line]]) -> None:
+    for group in groups:
+        for code in ("assets", "asset_names"):
+            draft.set_text(group[0].number, code, "\n".join(draft.row_text(line, code) for line in group))
+    draft.leave_out(line.number for group in groups for line in group[1:])
+    spans = [f"{group[0].number}–{group[-1].number}" for group in groups[:MOST_NAMED]]
+    said = _("第 %(lines)s 行合用一格租金，算一份合同，租的是这几行的资产。")
+    draft.tell(said % {"lines": _("、").join(spans) + ("…" if groups[MOST_NAMED:] else "")})

@@ -1,0 +1,62 @@
+"""The fields that hold a quantity, in any kind of list: how each is read and shown."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
+
+from django.utils.translation import get_language
+from django.utils.translation import gettext as _
+
+from mulin.apps.collective import wording
+from mulin.core import costs, typed
+from mulin.project.imports.questions import Draft
+
+WAN, YI = 10**4 * 100, 10**8 * 100  # fen
+
+
+class Measure(NamedTuple):
+    """What a column measures. `read(text, unit)` and `show` work in hundredths; counted things have no `units`."""
+
+    name: str
+    read: Callable[[str, str], typed.Quantity]
+    show: Callable[[int], str]
+    units: tuple[str, ...] = ()
+
+
+def show_sum(fen: int) -> str:
+    """A sum in yuan; a large one also in 万 or 亿, where nobody has to count its noughts."""
+    exact = _("%(n)s 元") % {"n": costs.figure(fen)}
+    if fen < 10 * WAN or get_language() == "en":
+        return exact
+    size, unit = (YI, "亿元") if fen >= YI else (WAN, "万元")
+    rounded = (fen * 100 + size // 2) // size
+    return f"{exact}（{'' if rounded * size == fen * 100 else '≈'}{costs.figure(rounded)} {unit}）"
+
+
+def _counted(name: str, show: Callable[[int], str], *words: str) -> Measure:
+    return Measure(name, lambda text, _unit: typed.read_count(text, *words), show)
+
+
+MONEY = Measure(
+    "money", lambda text, unit: typed.read_sum(text.partition("/")[0], unit), show_sum, tuple(typed.MONEY_UNITS)
+)
+AREA = Measure("area", typed.read_area, lambda area: wording.area(area) or "0", tuple(typed.AREA_UNITS))
+MEASURES = {
+    "fen": MONEY,
+    "yearly": MONEY,
+    "area": AREA,
+    "shares": _counted("shares", wording.shares, "股", "份"),
+    "count": _counted("copies", costs.figure, "册", "本"),
+    "capacity": _counted("households", costs.figure, "户"),
+}
+
+
+def quantity_columns(draft: Draft) -> Iterator[tuple[str, int, Measure]]:
+    """The field, column and measure of each quantity in a list."""
+    return ((code, column, MEASURES[code]) for code, column in list(draft.mapped.items()) if code in MEASURES)
+
+
+def unit_code(code: str) -> str:
+    """Under which code a row holds the unit of a bare figure of that field."""
+    return f"{code}_unit"

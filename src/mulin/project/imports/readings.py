@@ -1,0 +1,163 @@
+"""The values of a list as they were read, in words: for the preview and the command alike."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any, NamedTuple
+
+from django.db.models import Choices
+from django.utils.timezone import localtime
+from django.utils.translation import gettext as _
+
+from mulin.apps.collective.models import Asset, Contract
+from mulin.core import costs
+from mulin.core.access.capabilities import ROLES
+from mulin.core.places import geometry, opening_hours
+from mulin.core.places.models import Need, Place, StepFree
+from mulin.project.imports.atlas import Home
+from mulin.project.imports.care import HelpersImport, HomesImport
+from mulin.project.imports.fields import Field
+from mulin.project.imports.plan import Plan, Row
+from mulin.project.imports.quantities import MEASURES
+from mulin.project.imports.questions import Draft
+from mulin.project.spreadsheet import Line
+
+UNREAD = "?"
+WHOLE_NUMBERS = {"count", "capacity"}  # quantities that a check does not read in hundredths
+YEARS = {"birth_year", "id_card", "year"}
+Words = Mapping[Any, Any]
+# By kind of list and field, what the codes that a check reads are called
+_LABELS: dict[str, Callable[[], Mapping[str, Words]]] = {
+    "assets": lambda: {"kind": dict(Asset.Kind.choices), "state": dict(Asset.State.choices)},
+    "contracts": lambda: {"months": dict(Contract.MONTHS), "found": dict(Contract.Found.choices)},
+    "helpers": lambda: HelpersImport.coded,
+    "homes": lambda: HomesImport.coded,
+    "logins": lambda: {"role": {code: role.name for code, role in ROLES.items()}},
+    "facilities": lambda: {
+        "need": {need.code: need.title for need in Need.objects.all()},
+        "step_free": dict(StepFree.choices),
+        "community": {place.path: place.title for place in Place.objects.filter(parent__parent=None)},
+    },
+}
+
+
+class Reading(NamedTuple):
+    """The text of a cell in the column `label`, and what it was read as; that is empty where it says the same."""
+
+    label: str
+    text: str
+    value: str = ""
+
+    @property
+    def is_unread(self) -> bool:
+        """Whether the cell is a mistake."""
+        return self.value == UNREAD
+
+
+class Figures(NamedTuple):
+    """The total, least and greatest value of a column; years and days have no total."""
+
+    label: str
+    total: str
+    least: str
+    least_line: int
+    greatest: str
+    greatest_line: int
+
+
+@dataclass(frozen=True)
+class Readings:
+    """The first rows as they were read, and the figures of all good rows. `columns` are pairs of head and label."""
+
+    columns: list[tuple[str, str]]
+    rows: list[tuple[int, list[Reading]]]
+    figures: list[Figures]
+
+
+def _show(value: object) -> str | None:
+    """A value in words, by its type; None for what is no reading of a cell."""
+    if isinstance(value, list):
+        return _("、").join(filter(None, map(_show, value)))
+    if isinstance(value, datetime):
+        return f"{localtime(value):%Y-%m-%d %H:%M}"
+    ways: tuple[tuple[Any, Callable[[Any], object]], ...] = (
+        (Choices, lambda one: one.label),
+        (bool, lambda one: _("是") if one else _("否")),
+        (str | int | date, str),
+        (Home, lambda home: f"{home.place.title} {home.door.code}" if home.door else home.place.title),
+        (opening_hours.Hours, opening_hours.said),
+    )
+    found = next((way(value) for types, way in ways if isinstance(value, types)), None)
+    found = getattr(value, "title", None) or getattr(value, "name", None) if found is None else found
+    return None if found is None else str(found)
+
+
+def _show_value(code: str, value: Any, labels: Mapping[str, Words]) -> str | None:
+    if code in MEASURES and isinstance(value, int):
+        return MEASURES[code].show(value * 100 if code in WHOLE_NUMBERS else value)
+    if code in labels:
+        codes = value if isinstance(value, list) else [value]
+        return _("、").join(str(labels[code].get(one, one)) for one in codes)
+    if code == "rise":
+        rise, years = value
+        return _("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": costs.figure(rise)} if rise else _("不涨")
+    if code == "id_card":
+        return _("%(year)s 年生") % {"year": value}
+    return _show(value)
+
+
+def _place_values(row: Row, columns: Mapping[str, object]) -> dict[str, Any]:
+    """The values of a row by the field in whose column they are shown: one value may be read from several cells."""
+    values = dict(row.values)
+    place = values.get("community")
+    if isinstance(place, Home) and row.text("door"):
+        values["door"] = values.pop("community")
+    elif isinstance(place, tuple):  # a message's place, and the words for it
+        spot = next((code for code in ("where", "door") if row.text(code)), "community")
+        values[spot] = values.pop("community")[0]
+    if isinstance(point := values.get("lat"), tuple):
+        lon, lat = map(geometry.degrees, point)
+        values |= {"lat": lat, "lon": lon} if "lon" in columns else {"lat": f"{lat}, {lon}"}
+    values.pop("words", None)  # kept word for word
+    return values
+
+
+def _read_cell(row: Row, code: str, text: str, value: str | None) -> str:
+    """What is shown behind a cell."""
+    if code in row.faults:
+        return UNREAD
+    if not row.text(code) or value == "":
+        return _("不存") if text else ""
+    value = row.text(code) if value is None else value
+    return "" if value == text else value
+
+
+def _read_row(
+    draft: Draft, line: Line, row: Row, fields: list[Field], labels: Mapping[str, Words]
+) -> Iterator[Reading]:
+    values = _place_values(row, draft.mapped)
+    for one in fields:
+        text = draft.text(line, one.code)
+        value = _show_value(one.code, values[one.code], labels) if one.code in values else None
+        yield Reading(str(one.label), text, _read_cell(row, one.code, text, value))
+
+
+def _figures(plan: Plan, fields: list[Field]) -> Iterator[Figures]:
+    for one in fields:
+        found = plan.ranges.get(one.code)
+        if found and (one.code in MEASURES or one.code in YEARS or isinstance(found.least, date)):
+            total = _show_value(one.code, found.total, {}) if one.code in MEASURES else ""
+            least, greatest = (_show_value(one.code, value, {}) or "" for value in (found.least, found.greatest))
+            yield Figures(str(one.label), total or "", least, found.least_line, greatest, found.greatest_line)
+
+
+def describe_values(kind: str, draft: Draft, plan: Plan) -> Readings:
+    """What the check of a list of that kind has read."""
+    labels, mapped = _LABELS.get(kind, dict)(), draft.mapped
+    fields = [one for one in draft.fields if one.code in mapped or any(row.text(one.code) for row in plan.first_rows)]
+    first = zip(draft.sheet.lines, plan.first_rows, strict=False)
+    rows = [(row.line, list(_read_row(draft, line, row, fields, labels))) for line, row in first]
+    columns = [(draft.sheet.head[mapped[one.code]] if one.code in mapped else "", str(one.label)) for one in fields]
+    return Readings(columns, rows, list(_figures(plan, fields)))
