@@ -137,6 +137,12 @@ class Town:
         RoleGrant.objects.create(login=self.logins[role], role=granted, place=place, starts_on=LONG_AGO)
         self.viewers[role] = viewer_of(self.logins[role], today=TODAY)
 
+    def link_resident(self, role: str, person: Person) -> None:
+        """Say who one of the staff is at home."""
+        self.logins[role].resident = person
+        self.logins[role].save()
+        self.viewers[role] = viewer_of(self.logins[role], today=TODAY)
+
     def _add_login(self, role: str, kind: str, **more: Any) -> Login:
         self.logins[role] = self.make(Login, username=role, display_name=role, kind=kind, **more)
         return self.logins[role]

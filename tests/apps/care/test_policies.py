@@ -41,11 +41,11 @@ def test_assessment(town):
     Helper,
     """
     visible: read export | may: read
-        helps the resident      helper resident STAFF
-        is proposed to her      neighbour resident STAFF
-        helped her once         former_helper STAFF
+        helps the resident  helper resident STAFF
+        is proposed to her  neighbour resident STAFF
+        helped her once     former_helper STAFF
     may: care.work
-        any                     STAFF
+        any                 STAFF
     """,
 )
 def test_helper(town):
@@ -60,29 +60,29 @@ def test_helper(town):
     Pair,
     """
     visible: read | may: read
-        active                  resident helper STAFF
-        proposed                resident STAFF
-        ended                   STAFF
-        ended, helper left      STAFF
-        helping there           helper OTHER_STAFF office
+        active              resident helper STAFF
+        proposed            resident STAFF
+        ended               STAFF
+        ended, helper left  STAFF
+        helping there       helper OTHER_STAFF office
     visible: asked
-        proposed                neighbour
-        any other               NOBODY
+        proposed            neighbour
+        any other           NOBODY
     may: care.work | query: arranged
-        helping there           OTHER_STAFF office
-        any other               STAFF
+        helping there       OTHER_STAFF office
+        any other           STAFF
     query: whom_i_help | check: at_door
-        active                  helper
-        helping there           helper
-        any other               NOBODY
+        active              helper
+        helping there       helper
+        any other           NOBODY
     query: my_helpers
-        active                  resident
-        proposed                resident
-        any other               NOBODY
+        active              resident
+        proposed            resident
+        any other           NOBODY
     query: my_ended_pairs
-        ended                   resident former_helper
-        ended, helper left      resident moved_away
-        any other               NOBODY
+        ended               resident former_helper
+        ended, helper left  resident moved_away
+        any other           NOBODY
     """,
     arranged=pairs.arranged,
     whom_i_help=mine.whom_i_help,
@@ -232,14 +232,14 @@ def test_request_to_a_contact(town):
     Emergency,
     """
     visible: list read | query: opened
-        open for another hour       other_worker secretary office
-        any other                   secretary office
+        open for another hour   other_worker secretary office
+        any other               secretary office
     may: care.trust
-        any                         secretary office
+        any                     secretary office
     query: to_look_at
-        opened by the office        secretary
-        reviewed                    NOBODY
-        any other                   secretary office
+        opened by the office    secretary
+        reviewed                NOBODY
+        any other               secretary office
     """,
     opened=near.opened,
     to_look_at=near.to_look_at,

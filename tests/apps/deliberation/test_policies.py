@@ -62,10 +62,10 @@ def test_duty(town):
     ResolutionObjection,
     """
     visible: list read | may: read
-        the resident's      resident STAFF
-        by name only        STAFF
+        the resident's  resident STAFF
+        by name only    STAFF
     may: keep
-        any                 secretary office
+        any             secretary office
     """,
 )
 def test_objection_to_a_resolution(town):

@@ -10,22 +10,22 @@ from tests.access.town import HOUR, NOW, TODAY
     DiaryEntry,
     """
     visible: list read print | may: read
-        before the handover         worker other_worker
-        at the handover             worker other_worker
-        after the handover          worker
-        the secretary's             secretary
-        without an author           NOBODY
+        before the handover     worker other_worker
+        at the handover         worker other_worker
+        after the handover      worker
+        the secretary's         secretary
+        without an author       NOBODY
     visible: search export | may: own
-        the secretary's             secretary
-        without an author           NOBODY
-        any other                   worker
+        the secretary's         secretary
+        without an author       NOBODY
+        any other               worker
     check: handed_at
-        the secretary's             NOBODY
-        without an author           NOBODY
-        any other                   other_worker
+        the secretary's         NOBODY
+        without an author       NOBODY
+        any other               other_worker
     query: due
-        after the handover          worker
-        any other                   NOBODY
+        after the handover      worker
+        any other               NOBODY
     """,
     handed_at=lambda viewer, entry: entries.handed_at(viewer, entry.author),
     due=lambda viewer: [due.entry for due in entries.due(viewer, today=TODAY)],

@@ -23,9 +23,9 @@ def test_demands_mandates_and_appraisals(town):
     Signature,
     """
     visible: list read | may: read
-        the resident's          resident STAFF
-        hers, signed there      resident OTHER_STAFF office
-        of somebody erased      STAFF
+        the resident's      resident STAFF
+        hers, signed there  resident OTHER_STAFF office
+        of somebody erased  STAFF
     """,
 )
 def test_signature(town):

@@ -7,15 +7,17 @@ from tests.access.town import TODAY
 
 FILES = """
     visible: list read | may: read
-        of the resident                 resident STAFF
-        of the worker                   worker secretary office
-        of the worker's housemate       secretary office
-        of the office's namesake        worker secretary
+        of the resident             resident STAFF
+        of the worker               worker secretary office
+        of the worker's housemate   secretary office
+        of the worker's namesake    secretary office
+        of the office's namesake    worker secretary
     visible: work | may: work
-        of the resident                 STAFF
-        of the worker                   secretary office
-        of the worker's housemate       secretary office
-        of the office's namesake        worker secretary
+        of the resident             STAFF
+        of the worker               secretary office
+        of the worker's housemate   secretary office
+        of the worker's namesake    secretary office
+        of the office's namesake    worker secretary
     """
 
 
@@ -25,6 +27,7 @@ def make_parties(town):
         "of the resident": town.make(Party, person=town.resident, name="resident"),
         "of the worker": town.make(Party, person=worker, name="her name at home"),
         "of the worker's housemate": town.make(Party, person=town.add_person(lives_with=worker), name="somebody"),
+        "of the worker's namesake": town.make(Party, name="worker"),
         "of the office's namesake": town.make(Party, name="office"),
     }
 

@@ -8,13 +8,13 @@ from tests.access.tables import access_table
     Brief,
     """
     visible: list read | may: read
-        published                       EVERYBODY
-        answered                        EVERYBODY
-        any other                       NOBODY
+        published                   EVERYBODY
+        answered                    EVERYBODY
+        any other                   NOBODY
     visible: desk | may: write
-        the office's draft              office
-        draft of a former deputy        office
-        any other                       deputy office
+        the office's draft          office
+        draft of a former deputy    office
+        any other                   deputy office
     """,
 )
 def test_brief(town):

@@ -35,13 +35,13 @@ def make_stations(town):
     Station,
     """
     query: kept_by | check: kept
-        the club's      STAFF leader
-        the unit's      STAFF unit
-        there           OTHER_STAFF office
+        the club's  STAFF leader
+        the unit's  STAFF unit
+        there       OTHER_STAFF office
     check: keeps need_keeper
-        the club's      STAFF system leader
-        the unit's      STAFF system unit
-        there           OTHER_STAFF office system
+        the club's  STAFF system leader
+        the unit's  STAFF system unit
+        there       OTHER_STAFF office system
     """,
     kept_by=lambda viewer: stations.kept_by(viewer, TODAY),
     kept=lambda viewer, station: stations.kept(viewer, station.uuid, NOW) == station,
@@ -68,18 +68,18 @@ def test_who_may_open_a_station(town):
     Loan,
     """
     visible: list read | may: read
-        from the club           resident STAFF leader
-        from the unit           resident STAFF unit
-        from there              resident OTHER_STAFF office
-        borrower forgotten      STAFF leader
+        from the club       resident STAFF leader
+        from the unit       resident STAFF unit
+        from there          resident OTHER_STAFF office
+        borrower forgotten  STAFF leader
     visible: own
-        borrower forgotten      NOBODY
-        any other               resident
+        borrower forgotten  NOBODY
+        any other           resident
     visible: desk | may: lend
-        from the club           STAFF leader
-        from the unit           STAFF unit
-        from there              OTHER_STAFF office
-        borrower forgotten      STAFF leader
+        from the club       STAFF leader
+        from the unit       STAFF unit
+        from there          OTHER_STAFF office
+        borrower forgotten  STAFF leader
     """,
 )
 def test_loan(town):

@@ -44,6 +44,20 @@ def test_survey(town):
 
 
 @access_table(
+    Survey,
+    """
+    visible: desk
+        here    STAFF deputy
+        there   OTHER_STAFF office deputy
+    """,
+)
+def test_who_works_in_one_building_goes_round_with_its_communitys_survey(town):
+    town.add_role("deputy", "worker", town.building)
+    town.add_role("deputy", "worker", town.add_place("building", "1", town.there))
+    return {"here": town.make(Survey, state="open"), "there": town.make(Survey, state="open", place=town.there)}
+
+
+@access_table(
     SurveyAnswer,
     """
     visible: list read export

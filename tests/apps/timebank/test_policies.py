@@ -9,17 +9,17 @@ from tests.access.tables import access_table
     Help,
     """
     visible: list read | may: read
-        asked for           resident STAFF
-        offered             neighbour STAFF
-        given               resident neighbour STAFF
-        given there         resident neighbour OTHER_STAFF office
+        asked for       resident STAFF
+        offered         neighbour STAFF
+        given           resident neighbour STAFF
+        given there     resident neighbour OTHER_STAFF office
     visible: desk | may: hours.keep
-        given there         OTHER_STAFF office
-        any other           STAFF
+        given there     OTHER_STAFF office
+        any other       STAFF
     query: given
-        given               STAFF
-        given there         OTHER_STAFF office
-        any other           NOBODY
+        given           STAFF
+        given there     OTHER_STAFF office
+        any other       NOBODY
     """,
     given=lambda viewer: helps.of_state(viewer, "given"),
 )

@@ -77,18 +77,18 @@ def test_voice(town):
     Voice,
     """
     visible: list read | may: read
-        to be asked                             STAFF caller
-        judged with the caller, still open      STAFF caller
-        judged with her today, now closed       STAFF caller
-        the speaker has left                    STAFF moved_away
-        any other                               STAFF
+        to be asked                         STAFF caller
+        judged with the caller, still open  STAFF caller
+        judged with her today, now closed   STAFF caller
+        the speaker has left                STAFF moved_away
+        any other                           STAFF
     query: to_ring
-        to be asked                             STAFF caller
-        any other                               NOBODY
+        to be asked                         STAFF caller
+        any other                           NOBODY
     query: judged_today
-        judged with her today, now closed       caller
-        judged with the worker today            worker
-        any other                               NOBODY
+        judged with her today, now closed   caller
+        judged with the worker today        worker
+        any other                           NOBODY
     """,
     to_ring=lambda viewer: ringing.to_ring(viewer, now=NOW),
     judged_today=lambda viewer: [row.voice for row in ringing.judged_today(viewer, now=NOW)],
@@ -117,6 +117,26 @@ def test_the_caller_sees_only_whom_she_has_to_ring(town):
 
 
 @access_table(
+    Voice,
+    """
+    visible: read | may: read
+        the caller's own        STAFF caller
+        of a clerk of the unit  STAFF unit
+        referred, no complaint  STAFF resident
+    """,
+)
+def test_staff_who_live_here_still_see_their_own_voices(town):
+    caller, clerk = town.add_person(), town.add_person()
+    town.link_resident("caller", caller)
+    town.link_resident("unit", clerk)
+    return {
+        "the caller's own": town.make(Voice, speaker=caller),
+        "of a clerk of the unit": town.make(Voice, speaker=clerk),
+        "referred, no complaint": town.make(Voice, speaker=town.resident, state="referred"),
+    }
+
+
+@access_table(
     Matter,
     """
     visible: list read search export print | may: read
@@ -133,10 +153,14 @@ def test_the_caller_sees_only_whom_she_has_to_ring(town):
         the unit's                      STAFF unit
         offered to the other unit       STAFF unit
         it was asked and kept silent    STAFF unit
+        a third group promised          STAFF unit
+        a third group answered          STAFF unit
         any other                       STAFF unit other_unit
     may: work
         the unit's                      STAFF unit
         it was asked and kept silent    STAFF unit
+        a third group promised          STAFF unit
+        a third group answered          STAFF unit
         any other                       STAFF unit other_unit
     may: matter.open voice.record
         any                             STAFF
@@ -145,11 +169,11 @@ def test_the_caller_sees_only_whom_she_has_to_ring(town):
     """,
 )
 def test_matter(town):
-    def promise(**more):
-        return town.make(Commitment, matter=town.make(Matter, holder=town.unit), owner=town.other_unit, **more).matter
+    def promise(owner=town.other_unit, **more):
+        return town.make(Commitment, matter=town.make(Matter, holder=town.unit), owner=owner, **more).matter
 
-    def ask(**more):
-        return town.make(Round, matter=town.make(Matter, holder=town.unit), unit=town.other_unit, **more).matter
+    def ask(unit=town.other_unit, **more):
+        return town.make(Round, matter=town.make(Matter, holder=town.unit), unit=unit, **more).matter
 
     return {
         "the unit's": town.make(Matter, holder=town.unit),
@@ -159,6 +183,8 @@ def test_matter(town):
         "its part was dropped": promise(dropped_at=NOW),
         "it answered in an earlier round": ask(answered_at=NOW),
         "it was asked and kept silent": ask(),
+        "a third group promised": promise(town.club),
+        "a third group answered": ask(town.club, answered_at=NOW),
     }
 
 
@@ -177,15 +203,15 @@ def test_printed_form(town):
     Petition,
     """
     visible: desk | may: matter.steer | query: at_desk
-        the resident's              office secretary
-        with a slip                 office secretary
-        about the office            secretary
-        the secretary's own         office
+        the resident's          office secretary
+        with a slip             office secretary
+        about the office        secretary
+        the secretary's own     office
     may: read
-        the resident's              office secretary resident
-        with a slip                 office secretary slip_holder
-        about the office            secretary resident
-        the secretary's own         office secretary
+        the resident's          office secretary resident
+        with a slip             office secretary slip_holder
+        about the office        secretary resident
+        the secretary's own     office secretary
     """,
     at_desk=petitions.at_desk,
 )

@@ -9,25 +9,28 @@ from tests.access.tables import access_table
     Login,
     """
     visible: list read | may: read
-        the worker's            worker STEWARDS
-        the other worker's      other_worker steward
-        the office's            office steward
-        the unit's              unit STEWARDS
-        the other unit's        other_unit steward
-        the resident's          resident STEWARDS
-        of a resident there     steward
-        closed                  STEWARDS
+        the worker's                worker STEWARDS
+        the other worker's          other_worker steward
+        the office's                office steward
+        the unit's                  unit STEWARDS
+        the other unit's            other_unit steward
+        the resident's              resident STEWARDS
+        of a resident there         steward
+        closed                      STEWARDS
+        staff there, lives here     steward
+        unit there, opened here     steward
     may: change
-        the worker's            STEWARDS
-        the unit's              STEWARDS
-        the resident's          STEWARDS
-        closed                  STEWARDS
-        any other               steward
+        the worker's                STEWARDS
+        the unit's                  STEWARDS
+        the resident's              STEWARDS
+        closed                      STEWARDS
+        any other                   steward
     visible: name
-        the worker's            STAFF OTHER_STAFF STEWARDS caller deputy
-        the other worker's      STAFF OTHER_STAFF STEWARDS caller deputy
-        the office's            STAFF OTHER_STAFF STEWARDS caller deputy
-        any other               NOBODY
+        the worker's                STAFF OTHER_STAFF STEWARDS caller deputy
+        the other worker's          STAFF OTHER_STAFF STEWARDS caller deputy
+        the office's                STAFF OTHER_STAFF STEWARDS caller deputy
+        staff there, lives here     STAFF OTHER_STAFF STEWARDS caller deputy
+        any other                   NOBODY
     """,
 )
 def test_login(town):
@@ -40,6 +43,10 @@ def test_login(town):
         "the resident's": town.logins["resident"],
         "of a resident there": town.make(Login, kind="resident", person=town.add_person(at=town.there)),
         "closed": town.make(Login, kind="staff", place=town.here, is_active=False),
+        "staff there, lives here": town.make(
+            Login, kind="staff", place=town.there, person=town.add_person(), group=town.club
+        ),
+        "unit there, opened here": town.make(Login, kind="unit", group=town.other_unit, place=town.here),
     }
 
 

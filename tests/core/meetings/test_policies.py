@@ -39,10 +39,10 @@ def test_attendance(town):
     Listed,
     """
     visible: list read | may: read | check: roll
-        agreed to be named      EVERYBODY
-        did not agree           secretary office
+        agreed to be named  EVERYBODY
+        did not agree       secretary office
     may: keep
-        any                     secretary office
+        any                 secretary office
     """,
     roll=lambda viewer, row: row in roll(row.meeting, viewer),
 )

@@ -10,12 +10,12 @@ from tests.access.tables import access_table
     Notification,
     """
     visible: list read | may: read
-        to the resident                         resident STAFF
-        to somebody unregistered                STAFF
-        of a complaint about the secretary      resident worker office
+        to the resident                     resident STAFF
+        to somebody unregistered            STAFF
+        of a complaint about the secretary  resident worker office
     may: tell | query: worked_by
-        of a complaint about the secretary      worker office
-        any other                               STAFF
+        of a complaint about the secretary  worker office
+        any other                           STAFF
     """,
     worked_by=lambda viewer: Notification.objects.filter(policies.worked_by(viewer)),
 )

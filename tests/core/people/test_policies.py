@@ -73,12 +73,12 @@ def test_consent_and_delegation(town):
     DataRequest,
     """
     visible: list read | may: read | query: requests
-        the resident's          resident STAFF
-        of somebody erased      STAFF
+        the resident's      resident STAFF
+        of somebody erased  STAFF
     may: people.edit
-        any                     STAFF
+        any                 STAFF
     may: people.erase
-        any                     secretary office
+        any                 secretary office
     """,
     requests=queries.requests,
 )

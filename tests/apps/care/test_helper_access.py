@@ -1,0 +1,22 @@
+"""A helper's pages about a household open only while her pair lasts."""
+
+from mulin.apps.care.models import Pair
+from tests.access.tables import access_table
+from tests.access.views import page_of_row
+
+
+@access_table(
+    Pair,
+    """
+    check: plan
+        active      helper
+        any other   NOBODY
+    """,
+    plan=page_of_row("care:plan", "uuid"),
+)
+def test_page_for_arranging_a_visit(town):
+    return {
+        "active": town.pairs["helper"],
+        "ended": town.pairs["former_helper"],
+        "proposed": town.add_pair(town.people["neighbour"], town.resident, "proposed"),
+    }

@@ -1,0 +1,32 @@
+"""The working pages of an activity and of an association open only for those who run them."""
+
+from mulin.apps.culture.models import Activity, Association, Occasion
+from tests.access.tables import access_table
+from tests.access.town import HOUR, NOW
+from tests.access.views import page_of_row
+
+
+@access_table(
+    Occasion,
+    """
+    check: activity occasion
+        the club's  STAFF system leader
+    """,
+    activity=page_of_row("culture:keep", "activity.thread.number"),
+    occasion=page_of_row("culture:occasion", "activity.thread.number", "order"),
+)
+def test_pages_of_an_activity(town):
+    activity = town.make(Activity, kind="course", group=town.club)
+    return {"the club's": town.make(Occasion, activity=activity, order=1, starts_at=NOW, ends_at=NOW + HOUR)}
+
+
+@access_table(
+    Association,
+    """
+    check: keep
+        the club    STAFF leader
+    """,
+    keep=page_of_row("culture:association_keep", "thread.number"),
+)
+def test_page_of_an_association(town):
+    return {"the club": town.make(Association, kind="culture", group=town.club, state="filed")}

@@ -1,0 +1,49 @@
+"""The pages of a station open for its keepers only, although they ask for no verb."""
+
+from mulin.apps.sharing.models import Box, Copy, Item, Loan, Station
+from tests.access.tables import access_table
+from tests.access.views import page_of_row
+
+PAGES = ("add", "loans", "boxes", "stocktake", "rules")
+
+
+@access_table(
+    Station,
+    """
+    check: add loans boxes stocktake rules
+        the club's  STAFF leader
+    """,
+    **{name: page_of_row(f"sharing:{name}", "uuid") for name in PAGES},
+)
+def test_pages_of_a_station(town):
+    return {"the club's": town.make(Station, group=town.club)}
+
+
+@access_table(
+    Loan,
+    """
+    check: loan item
+        the resident's, from the club   STAFF leader
+    """,
+    loan=page_of_row("sharing:loan", "uuid"),
+    item=page_of_row("sharing:edit", "item.uuid"),
+)
+def test_pages_of_a_loan_and_its_item(town):
+    station = town.make(Station, group=town.club)
+    item = town.make(Item, kind="book", station=station)
+    copy = town.make(Copy, item=item, home=station, station=station)
+    loan = town.make(Loan, item=item, copy=copy, station=station, person=town.resident, to_path=town.here.path)
+    return {"the resident's, from the club": loan}
+
+
+@access_table(
+    Box,
+    """
+    check: box
+        from the club to the unit   STAFF leader unit
+    """,
+    box=page_of_row("sharing:box", "uuid"),
+)
+def test_page_of_a_box(town):
+    clubs, units = (town.make(Station, group=group) for group in (town.club, town.unit))
+    return {"from the club to the unit": town.make(Box, station=clubs, target=units)}
