@@ -19,7 +19,7 @@ from mulin.project.bench import command as bench
 from mulin.project.checking import command as checking
 from mulin.project.demo import command as demo
 from mulin.project.imports import command as lists
-from mulin.project.imports import holidays, streets
+from mulin.project.imports import holidays, sheet_options, streets
 from mulin.project.moving import command as moving
 from mulin.project.ready import NotReady, prepare
 from mulin.project.serving import command as serving
@@ -67,9 +67,10 @@ def _messages(args: argparse.Namespace) -> int:
             sheet=args.sheet,
             answers=args.answer,
             afresh=args.afresh,
+            other_sheets=args.all_sheets,
         )
     except (spreadsheet.BadTable, ValueError) as bad:
-        print(f"读不了：{bad}")
+        print(sheet_options.explain(bad))
         return 2
     kind = "试读，什么也没有存" if args.dry_run else f"存进了{place.name}"
     print(f"\n{kind}：读了 {outcome.read} 条，新 {outcome.new}，已有 {outcome.known}，退回 {len(outcome.rejected)}")
@@ -118,14 +119,11 @@ def parser() -> argparse.ArgumentParser:
         metavar="WHAT=COLUMN",
         help="words, title, day, time, user, phone, where, id ...",
     )
-    one.add_argument(
-        "--sheet", default="", metavar="NAME", help="which sheet of a workbook; needed when several hold a list"
-    )
+    sheet_options.add_sheet_options(one, _messages)
     one.add_argument("--dry-run", action="store_true")
     one.add_argument("--rejects", type=Path, help="where the rows that did not come in are written")
     one.add_argument("--limit", type=int, default=0)
     lists.add_answer_options(one)
-    one.set_defaults(run=_messages)
     return top
 
 

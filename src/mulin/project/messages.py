@@ -81,10 +81,12 @@ def run(
     sheet: str = "",
     answers: Sequence[str] = (),
     afresh: bool = False,
+    other_sheets: bool = False,
 ) -> Outcome:
     """Read a file into voices, batch by batch; each batch is one transaction.
 
-    `place` is where rows belong that name none. `answers` are the values of `--answer`.
+    `place` is where rows belong that name none. `answers` are the values of `--answer`, of which some may be for
+    `other_sheets`.
 
     Raises
     ------
@@ -100,7 +102,7 @@ def run(
     last, given = memory.recall(kind.code, found.head, by), console.parse_answers(answers)
     last = memory.Memory(last.headings) if afresh else last
     draft = ask_questions(kind, found, mapped, by=by, community=place, given=given, remembered=last.answers)
-    console.check_answers(draft, given)
+    console.check_answers(draft, given, other_sheets=other_sheets)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_questions(draft))
     console.require_answers(draft)
     choices = last.updated(found.head, mapped, draft)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from uuid import UUID
 
 from mulin.project.collecting import seldom_collecting
+from mulin.project.imports.sheet_options import add_sheet_options, explain
 from mulin.project.ready import prepare
 from mulin.project.spreadsheet import BadTable
 
@@ -36,9 +37,7 @@ def add_parser(commands: Any) -> None:
         one.add_argument("--community", default="", metavar="CODE", help="whose they are when the list does not say")
         one.add_argument("--map", action="append", default=[], metavar="WHAT=COLUMN", help="which column holds what")
         add_answer_options(one)
-        one.add_argument(
-            "--sheet", default="", metavar="NAME", help="which sheet of a workbook; needed when several hold a list"
-        )
+        add_sheet_options(one, run)
         if kind in {"places", "facilities"}:
             names = "wgs84 (GPS, Tianditu, OpenStreetMap), gcj02 (Amap, Tencent) or bd09 (Baidu)"
             one.add_argument(
@@ -54,7 +53,7 @@ def add_parser(commands: Any) -> None:
         one.add_argument(
             "--errors", type=Path, help="where to write the mistakes, as CSV; with --good-rows the rows to be mended"
         )
-        one.set_defaults(run=run, kind=kind, unit=[])
+        one.set_defaults(kind=kind, unit=[])
     back: argparse.ArgumentParser = commands.add_parser("undo", help="take back what a list brought in")
     back.add_argument("which", type=UUID, nargs="?", help="its number; without it the last ones are listed")
     back.set_defaults(run=undo)
@@ -89,7 +88,7 @@ def run(args: argparse.Namespace) -> int:
         with seldom_collecting():
             return _run(args)
     except BadTable as bad:
-        sys.stdout.write(f"读不了：{bad}\n")
+        sys.stdout.write(f"{explain(bad)}\n")
         return 2
 
 
@@ -150,7 +149,7 @@ def _settle(args: argparse.Namespace, kind: Kind, sheet: Sheet, community: Place
         raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
     given = console.parse_units(args.unit) | answers
     draft = ask_questions(kind, sheet, columns, by=SYSTEM, community=community, given=given, remembered=last.answers)
-    console.check_answers(draft, answers)
+    console.check_answers(draft, answers, other_sheets=args.all_sheets)
     _print((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
     if draft.unread_columns:
         _print([f"没有读的列：{'、'.join(draft.unread_columns)}"])

@@ -37,14 +37,14 @@ def _is_open(one: Asked) -> bool:
     return not one.answer or (one.origin is Origin.REMEMBERED and one.question.default not in {"", one.answer})
 
 
-def check_answers(draft: Draft, given: Mapping[str, str]) -> None:
+def check_answers(draft: Draft, given: Mapping[str, str], *, other_sheets: bool = False) -> None:
     """Refuse an answer that is no choice, or belongs to no question: a typing mistake must not pass unnoticed."""
     for key, value in given.items():
         if key in draft.asked:
             question = draft.asked[key].question
             if not question.find_choice(value):
                 raise BadTable(f"“{key}”不能回答“{value}”；可以写：{'、'.join(dict(question.choices))}")
-        elif not draft.open_questions:  # an open question may still lead to this one
+        elif not (draft.open_questions or other_sheets):  # these may still lead to this one
             raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{'、'.join(draft.asked) or '无'}")
 
 

@@ -92,7 +92,7 @@ def finish(source: Import) -> None:
     source.save(update_fields=["state"])
 
 
-def earlier(data: bytes, kind: str) -> Import | None:
-    """The last time this very file came in and was not undone."""
-    there = Import.objects.filter(sha256=digest(data), kind=kind).exclude(state=Import.State.UNDONE)
+def earlier(data: bytes, kind: str, sheet: str = "") -> Import | None:
+    """The last time this very file, or this sheet of it, came in and was not undone."""
+    there = Import.objects.filter(sha256=digest(data), kind=kind, sheet=sheet[:120]).exclude(state=Import.State.UNDONE)
     return there.order_by("-at").first()

@@ -15,7 +15,7 @@ from mulin.core.access.naming import names
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, page
 from mulin.core.submit import press
-from mulin.project.imports import kept, staging, undoing
+from mulin.project.imports import kept, staging, undoing, workbooks
 from mulin.project.imports.background import UNDO
 from mulin.project.imports.lists import KINDS
 from mulin.project.imports.models import Import
@@ -53,6 +53,7 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
         "problems": problems,
         "page": Paginator(problems, ROWS).get_page(request.GET.get("page")),
         "wrote": source.made.exists() or source.changes.exists(),
+        "workbook": source.sheet and workbooks.find_waiting(source.sha256, by=viewer, now=now),
         "days": kept.days(now),
         "stays": list(undoing.stays(source)) if source.state == Import.State.PARTLY else [],
     }

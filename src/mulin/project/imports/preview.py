@@ -26,7 +26,7 @@ from mulin.core.places.queries import communities
 from mulin.core.places.walking import ground
 from mulin.core.records import idempotency
 from mulin.core.submit import press, status
-from mulin.project.imports import history, memory, returned, staging
+from mulin.project.imports import history, memory, returned, staging, workbooks
 from mulin.project.imports.background import KIND
 from mulin.project.imports.fields import Mapped, doubted
 from mulin.project.imports.forms import MappingForm, QuestionsForm
@@ -59,17 +59,30 @@ def staged(request: Request, uuid: UUID) -> HttpResponse:
     try:
         sheet = returned.without_reasons(read(upload.data, sheet=upload.sheet, longest=kind.longest))
     except WhichSheet as which:
-        return render(request, "imports/which.html", {"upload": upload, "kind": kind, "names": which.names})
+        return _choose_sheets(request, upload, kind, which.names)
     if kind.points and not upload.coordinates and (told := named(sheet.head) or returned.find_coordinates(sheet)):
         upload, kind = replace(upload, coordinates=told), located(kind, told)
         staging.note(upload)
     return _preview(request, upload, kind, sheet)
 
 
+def _choose_sheets(request: Request, upload: staging.Staged, kind: Kind, names: tuple[str, ...]) -> HttpResponse:
+    """Offer the sheets of a workbook, or go on to the next one when all of them are being imported."""
+    offers, wanted = workbooks.offer_sheets(names, by=request.viewer, verb=kind.verb), request.POST.get("next_sheet")
+    if "all_sheets" in request.POST:
+        upload = workbooks.queue_sheets(upload, offers)
+        wanted = next(iter(upload.waiting), None)
+    if wanted in upload.waiting:
+        return redirect("imports:staged", workbooks.take_sheet(upload, wanted, now=timezone.now()).uuid)
+    barred = [one.name for one in offers if not one.allowed]
+    context = {"upload": upload, "kind": kind, "names": names, "barred": barred, "allowed": len(barred) < len(names)}
+    return render(request, "imports/which.html", context)
+
+
 def _preview(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet) -> HttpResponse:
     """Show the list as it is read, or store it when the posted form leaves no question open."""
     last = memory.recall(kind.code, sheet.head, request.viewer).with_returned(sheet)
-    form = _mapping(request, kind, sheet, last)
+    form = _mapping(request, upload, kind, sheet, last)
     draft = _answer_questions(request, upload, sheet, form, last) if form.is_valid() else None
     plan = None
     if draft and request.method == "POST":
@@ -152,13 +165,12 @@ def _wants_another_look(request: Request, draft: Draft) -> bool:
     return True
 
 
-def _mapping(request: Request, kind: Kind, sheet: Sheet, last: memory.Memory) -> MappingForm:
+def _mapping(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, last: memory.Memory) -> MappingForm:
     own = communities().filter(request.viewer.scope(kind.verb, "path"))
     given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
     if given is None:
-        codes = list(own.values_list("code", flat=True)[:2])
         given = MappingForm.data_for(kind.fields, last.choose_columns(kind.fields, sheet.head))
-        given["whose"] = codes[0] if len(codes) == 1 else ""
+        given["whose"] = workbooks.choose_community(upload, list(own.values_list("code", flat=True)))
     return MappingForm(given, wanted=kind.fields, head=sheet.head, communities=own)
 
 
@@ -175,7 +187,8 @@ def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, m
         "rows": len(sheet.lines),
         "told": [*sheet.told, *kind.remarks(sheet, mapped)],
         "key": secrets.token_hex(16),
-        "earlier": history.earlier(upload.data, kind.code),
+        "earlier": history.earlier(upload.data, kind.code, upload.sheet),
+        "workbook": upload.digest and workbooks.find_waiting(upload.digest, by=request.viewer, now=timezone.now()),
         "other": other if other and request.viewer.can_somewhere(other.verb) else None,
         "maps": _maps(request, sheet, mapped) if kind.points else [],
     }

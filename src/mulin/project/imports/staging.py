@@ -32,6 +32,9 @@ class Staged:
     answers: dict[str, str] = field(default_factory=dict)
     choices: dict[str, str] = field(default_factory=dict)  # what its returned rows take along
     quantities: list[int] = field(default_factory=list)  # the columns that hold them
+    waiting: list[str] = field(default_factory=list)  # its sheets that are still to be imported
+    digest: str = ""  # of a workbook whose sheets are all imported
+    by_community: bool = False  # some of its sheets are named after communities
 
     @property
     def path(self) -> Path:

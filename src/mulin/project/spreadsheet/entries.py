@@ -97,6 +97,11 @@ def named_total(line: Line) -> bool:
     return _TOTAL.fullmatch("".join(first.split())) is not None
 
 
+def is_part(name: str) -> bool:
+    """Whether a name is that of a building or group, such as 第三组."""
+    return _PART.fullmatch(name) is not None
+
+
 def _merged(grid: Grid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int]]:
     """By first row: cells merged downwards, as column and last row; and how many columns the widest merged one has."""
     down: dict[int, list[tuple[int, int]]] = defaultdict(list)

@@ -75,7 +75,7 @@ def read(
         tuple(names),
         _even(lines, len(names), longest),
         (*told, *left_out.values()),
-        "part" in left_out,
+        "part" in left_out or entries.is_part(part.name),
         tuple(totals),
         title=" ".join(cell.text for line in above[:-1] for cell in line.cells if cell.text),
         notes=tuple(notes),
@@ -93,6 +93,20 @@ def sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> tuple[str, ...]:
         The file cannot be read.
     """
     return tuple(part.name for part in _parts(data, most_bytes) if not part.hidden and _grid(part, 1).lines)
+
+
+def list_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> tuple[str, ...]:
+    """The names of the sheets that hold a list, each as `read` takes it.
+
+    Raises
+    ------
+    BadTable
+        The file cannot be read.
+    """
+    try:
+        return (_chosen(_parts(data, most_bytes), "")[0].name,)
+    except WhichSheet as several:
+        return several.names
 
 
 def texts(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iterator[str]:

@@ -1,0 +1,69 @@
+"""`--sheet` and `--all-sheets` of the commands that import lists."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import sys
+from collections.abc import Callable
+from copy import copy
+from functools import partial
+
+from mulin.project.ready import prepare
+from mulin.project.spreadsheet import ALL_BYTES, BadTable, WhichSheet, list_sheets
+
+Run = Callable[[argparse.Namespace], int]
+
+
+def add_sheet_options(parser: argparse.ArgumentParser, run: Run) -> None:
+    """Add the options, and have `run` called for each chosen sheet."""
+    which = parser.add_mutually_exclusive_group()
+    which.add_argument(
+        "--sheet", default="", metavar="NAME", help="which sheet of a workbook; needed when several hold a list"
+    )
+    which.add_argument(
+        "--all-sheets", action="store_true", help="each sheet that holds a list, for the community it is named after"
+    )
+    parser.set_defaults(run=partial(_run_sheets, run))
+
+
+def explain(bad: Exception) -> str:
+    """Why a file is not readable, with the options that choose among its sheets."""
+    hint = "只读一个，加 --sheet 名字；每个都读，加 --all-sheets。" if isinstance(bad, WhichSheet) else ""
+    return f"读不了：{bad}{hint}"
+
+
+def _run_sheets(run: Run, args: argparse.Namespace) -> int:
+    """Import the chosen sheets one after the other; the status is the worst of theirs."""
+    if not (args.sheet or args.all_sheets) or not args.file.is_file():
+        return run(args)
+    prepare()
+    from mulin.project.imports.workbooks import find_community  # noqa: PLC0415
+
+    if args.sheet:
+        place = None if args.community else find_community(args.sheet)
+        return run(_for_sheet(args, args.sheet, place.code if place else args.community))
+    try:
+        names = list_sheets(args.file.read_bytes(), most_bytes=ALL_BYTES)
+    except BadTable as bad:
+        sys.stdout.write(f"{explain(bad)}\n")
+        return 2
+    statuses = {}
+    for name in names:
+        place = find_community(name)
+        sys.stdout.write(f"\n工作表“{name}”{f'，没写社区的行算{place.name}的' if place else ''}：\n")
+        statuses[name] = run(_for_sheet(args, name, place.code if place else args.community))
+    failed = "、".join(name for name, status in statuses.items() if status)
+    sys.stdout.write(f"\n读了 {len(names)} 个工作表。{f'这些没有存或者没有存全：{failed}' if failed else ''}\n")
+    return max(statuses.values())
+
+
+def _for_sheet(args: argparse.Namespace, name: str, community: str) -> argparse.Namespace:
+    """The options for one sheet; of several, each gets its own file of mistakes."""
+    one = copy(args)
+    one.sheet, one.community = name, community
+    for option in ("errors", "rejects") if args.all_sheets else ():
+        if path := getattr(args, option, None):
+            part = re.sub(r'[\\/:*?"<>|\x00-\x1f]', "_", name)
+            setattr(one, option, path.with_stem(f"{path.stem}-{part}"))
+    return one
