@@ -6,7 +6,18 @@ import pytest
 
 from mulin.apps.election.rules import ballots
 from mulin.engines.tally import Reading
-from tests.apps.election.states import elected, hang, nominate, one_seat_open, opened, ready, step, voted, withdraw
+from tests.apps.election.states import (
+    elected,
+    hang,
+    nominate,
+    one_seat_open,
+    opened,
+    printed,
+    ready,
+    step,
+    voted,
+    withdraw,
+)
 
 
 def next_ballot(state):
@@ -72,6 +83,11 @@ def test_men_fill_up_for_a_higher_post_while_a_members_seat_is_kept_for_a_woman(
     assert next_ballot(withdraw(state, "B")) == {"head": (1, "AG"), "member": (1, "W")}
 
 
+def test_the_kept_seat_is_one_of_the_lowest_post_also_where_a_deputy_is_elected():
+    state = nominate(ready(deputies=1, others="WCDE"), "G", "deputy")
+    assert next_ballot(voted(state, ["o-o-o--"] * 12))["member"] == (1, "W")
+
+
 def test_men_fill_up_where_more_seats_are_open_than_are_kept_for_women():
     state = voted(ready(others="WCDE"), ["o--o--"] * 5 + ["o---o-"] * 4 + ["o----o"] * 3)
     assert next_ballot(withdraw(state, "C"))["member"] == (2, "WDE")
@@ -84,6 +100,11 @@ def test_a_seat_that_is_declined_is_voted_on_again():
 def test_the_third_ballot_follows_from_the_second():
     state = voted(nominate(ranked(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
     assert (next_ballot(state)["member"], ballots.next_ballot(state).vote) == ((1, "DG"), 3)
+
+
+def test_whoever_sat_out_the_last_vote_fills_up_with_no_votes():
+    state = voted(nominate(ranked(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
+    assert next_ballot(withdraw(state, "D"))["member"] == (1, "GC")
 
 
 @pytest.mark.parametrize(
@@ -155,6 +176,11 @@ def test_those_recommended_stand_only_once_enough_are_confirmed():
     assert against(state).startswith("推荐的人还不是正式候选人")
     assert against(withdraw(state, "BD")) == "选 3 位，候选人至少要 4 位，现在有 3 位。"
     assert against(step(state, "candidate_checked", key="B")) == ""
+
+
+def test_nobody_is_recommended_by_a_void_recommendation():
+    state = withdraw(printed(ready("party")), "BD")
+    assert against(state) == "选 3 位，候选人至少要 4 位，现在有 3 位。"
 
 
 def objections(many, ruled=0):

@@ -4,9 +4,20 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.election.rules import reasons
+from mulin.apps.election.rules import reasons, voting
 from mulin.engines.tally import Outcome, Reason
-from tests.apps.election.states import counting, one_seat_open, opened, printed, ready, step, voted, withdraw
+from tests.apps.election.states import (
+    counting,
+    one_seat_open,
+    open_box,
+    opened,
+    printed,
+    ready,
+    seal,
+    step,
+    voted,
+    withdraw,
+)
 
 
 def test_votes_are_numbered_without_the_recommendation():
@@ -31,6 +42,12 @@ def test_votes_are_numbered_without_the_recommendation():
 def test_why_a_vote_is_void(make, why):
     state = make()
     assert reasons.void(state, state.votes[0]).startswith(why)
+
+
+def test_more_issued_than_voters_is_said_before_the_count_begins():
+    state = open_box(seal(printed(ready())), (21, 0, 4, 21))
+    said = reasons.void(state, voting.judged(state, state.running, 20, None))
+    assert said == "发出 21 张，比有选举权的 20 位多，这次投票无效。"
 
 
 def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():

@@ -16,6 +16,7 @@ from mulin.engines.tally import Share
 
 CODES = ("residents", "households", "representatives", "villagers", "party")
 OVER_HALF, THIRD = Share(1, 2, strictly=True), Share(1, 3)
+ARTICLE_19 = "《城市居民委员会组织法》第 19 条"
 FIGURES = {
     "starts_on": (date(2026, 1, 1),) * 5,
     "body": ("committee", "committee", "committee", "committee", "branch"),
@@ -89,6 +90,20 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
 )
 def test_each_figure_in_words(code, name, words):
     assert {one.name: one.words for one in wording.figures(SHIPPED[code])}.get(name) == words
+
+
+@pytest.mark.parametrize(
+    ("code", "name", "local", "expected"),
+    [
+        ("residents", "proxies", {}, (ARTICLE_19, True, date(2026, 1, 1))),
+        ("residents", "proxies", {"proxies": "省办法"}, (f"省办法 · {ARTICLE_19}", True, date(2026, 1, 1))),
+        ("residents", "void", {"void": "省办法"}, ("省办法", True, None)),
+        ("party", "turnout", {}, ("", False, None)),
+    ],
+)
+def test_each_figure_names_its_source(code, name, local, expected):
+    figure = wording.figure(replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local}), name)
+    assert (figure.source, figure.checked, figure.since) == expected
 
 
 @pytest.mark.parametrize(

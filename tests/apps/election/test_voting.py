@@ -132,6 +132,7 @@ def test_the_papers_of_all_boxes_are_added_before_the_count():
         (confirmed_branch, 16, 5, None, []),  # a branch counts those who came, not their ballots
         (confirmed_branch, 15, 15, None, ["too_few"]),
         (lambda: ready("party"), 1, 0, None, []),  # a recommendation needs no turnout
+        (lambda: ready("party"), 0, 0, None, []),
         (lambda: ready("party"), 30, 30, None, []),  # and is open to residents who are on no list
         (lambda: ready("party"), 30, 31, None, ["more_than_issued"]),
     ],
