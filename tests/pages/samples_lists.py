@@ -22,16 +22,17 @@ from tests.pages.samples_meetings import as_secretary
 from tests.pages.samples_voice import as_worker
 
 GOOD = "姓名,门牌,手机\n赵建国,3-201,13800001234\n阿依古丽·买买提,3-202,\n"
+ASSETS = "单位：万元\n名称,类别,原值\n" + "".join(f"{index}号仓库,仓库,{index}.5\n" for index in range(7))
 LONG = "姓名,门牌,手机\n" + "".join(f"住户{index},3-{index},\n" for index in range(600))
 
 
-def an_upload(text: str) -> Any:
+def an_upload(text: str, kind: str = "people") -> Any:
     """A list that the secretary has brought."""
 
     def arguments() -> dict[str, Any]:
         as_secretary(Client())
         owner = f"login:{Login.objects.get(username='gh-colleague').uuid}"
-        staged = staging.keep(text.encode(), kind="people", owner=owner, name="名单.csv", now=timezone.now())
+        staged = staging.keep(text.encode(), kind=kind, owner=owner, name="名单.csv", now=timezone.now())
         return {"uuid": staged.uuid}
 
     return arguments
@@ -86,6 +87,7 @@ page("imports:staged", an_upload(GOOD.replace("3-20", "99-")), query="?page=1", 
 for _kind in ("facilities", "helpers", "homes"):
     page(f"imports:{_kind}", sign_in=as_worker, desk=True)
 page("imports:staged", an_upload(GOOD.replace("3-201", "99-1")), query="?page=1", sign_in=as_secretary, desk=True)
+page("imports:staged", an_upload(ASSETS, "assets"), query="?page=units", sign_in=as_secretary, desk=True)
 page("imports:past", sign_in=as_secretary, desk=True)
 page("imports:one", an_import(), sign_in=as_secretary, desk=True)
 page("imports:one", an_import(undone=True), query="?page=1", sign_in=as_secretary, desk=True)

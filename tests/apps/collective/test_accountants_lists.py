@@ -101,6 +101,12 @@ def test_the_states_inventory_form_is_read(village):
     ]
 
 
+def test_shares_may_be_counted_in_ten_thousands(village):
+    add_person(name="甲一", place=village.doors[0], **acting())
+    assert bring("stakes", "姓名,股数（万股）\n甲一,1.5\n") == (1, 0, 0)
+    assert Stake.objects.get(name="甲一").shares == 15_000_00
+
+
 def test_each_row_may_have_its_own_unit(village):
     *counts, why = bring("assets", "名称,类别,原值,单位\n甲楼,房屋,90,万元\n乙楼,房屋,4300,元\n丙楼,房屋,7,\n")
     assert (counts, "是元还是万元" in why) == ([2, 0, 0], True)
@@ -182,7 +188,7 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
     above = keeper.post(staged, {**columns, unit: "万元", "do": "check"}, follow=True).text.partition('value="store"')[
         0
     ]
-    for words in ("→ 900,000 元（90 万元）", "→ ?", "<b>960,000 元（96 万元）</b>", "60,000 元 <small>第 5 行"):
+    for words in ("→ 900,000 元（90 万元）", "→ ?", "<b>960,000 元（96 万元）</b>", "60,000 元 <small>· 第 5 行"):
         assert words in above
     keeper.post(staged, columns)
     Import.objects.update(choices="")  # the file alone has to say it

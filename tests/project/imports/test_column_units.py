@@ -53,12 +53,15 @@ def formatted(*forms, head="原值"):
         (assets(head="面积（亩）"), ("亩", "preselected"), "列名写着"),
         (assets("单位：万元、㎡", head="面积"), ("平方米", "preselected"), "表头上写着"),
         (assets("单位：亩", "面积,计量单位", cells=("9,亩", "3,㎡")), ("rows", "preselected"), "“计量单位”这一列"),
+        (assets(head="原值,单位：万元"), ("万元", "preselected"), "表头上写着“单位：万元”"),
+        (xlsx(**{"资产（万元）": [["名称", "类别", "原值"], ["甲", "房", 9]]}), ("万元", "preselected"), "工作表叫"),
         # as version 0.2.0 read them
         (assets(), ("元", "default"), "表里没有写单位"),
         (assets("5000元以上资产", note="注：5万元以上的须经会议"), ("元", "default"), "表里没有写单位"),
         (assets(cells=("1.2万", "8000")), ("元", "default"), "表里没有写单位"),
         (assets(head="面积"), ("none", "default"), "表里没有写单位"),
         # hints and conflicts
+        (assets(head="原值,备注", cells=("90,单位万元", "35,")), OPEN, "“备注”这一列写着“单位万元”"),
         (assets("荷塘村1万元以上固定资产明细表"), OPEN, "1万元以上"),
         (assets("万元以上固定资产"), OPEN, "看不出这是不是"),
         (assets("单位：百万元"), OPEN, "百万元"),
@@ -70,7 +73,7 @@ def formatted(*forms, head="原值"):
         (formatted('0!.0,"万元"', '0!.0,"万元"', head="原值（万元）"), OPEN, "对不上"),
         (assets("单位：平方米", head="面积（亩）"), OPEN, "对不上"),
     ],
-    ids=range(32),
+    ids=range(35),
 )
 def test_a_unit_is_preselected_only_from_clear_evidence(data, answer, evidence):
     (asked,) = draft_of(data).asked.values()

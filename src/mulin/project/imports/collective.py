@@ -24,7 +24,7 @@ from mulin.project.imports.collective_books import BooksListImport, clean_text, 
 from mulin.project.imports.fields import CONTRACTS, STAKES, Mapped, head_key
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row
-from mulin.project.imports.quantities import unit_code
+from mulin.project.imports.quantities import in_unit, unit_code
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.spreadsheet import Sheet
 
@@ -173,6 +173,14 @@ def _let(text: str, inventory: assets.Inventory) -> list[Asset]:
         raise
 
 
+def read_unit_of_shares(draft: Draft) -> None:
+    """Count bare figures in 万股 where the head or the line of units says so."""
+    head = draft.sheet.head[draft.mapped["shares"]]
+    if "万股" in head or re.search(r"单位[:：]\s*万股", draft.sheet.title):
+        for line in (*draft.sheet.lines, *draft.sheet.totals):
+            draft.set_text(line.number, unit_code("shares"), "万")
+
+
 def _passes_luhn(digits: str) -> bool:
     """Whether the check digit of a bank card is right."""
     return sum(sum(divmod(int(digit) * (1 + at % 2), 10)) for at, digit in enumerate(reversed(digits))) % 10 == 0
@@ -234,7 +242,7 @@ class StakesImport(BooksListImport):
         """Read one row."""
         person = row.read("name", None, self._who, row, books)
         stake = Stake(
-            shares=row.read("shares", 0, measures.stake, row.text("shares")),
+            shares=row.read("shares", 0, measures.stake, in_unit(row.text("shares"), row.text(unit_code("shares")))),
             starts_on=read_if_filled(row, "starts_on", books.opened_on, self.day),
             why=row.read("why", "", clean_text, row.text("why"), 120) or "成员名册",
             account=row.read("account", "", members.account_number, row.text("account")),

@@ -96,11 +96,14 @@ class Matching:
         self.inventory, self.rows = assets.Inventory(books), rows
         self.numbers = find_row_numbers(row.code for row in rows)
         self._names, self._codes = {name_key(row.name) for row in rows}, {name_key(row.code) for row in rows}
+        self._by_both: dict[tuple[str, str], list[Asset]] = defaultdict(list)
+        for asset in (one for one in self.inventory.rows if one.code):
+            self._by_both[name_key(asset.code), name_key(asset.name)].append(asset)
         self._unmoved = {asset.pk for row in rows for asset in self._exact(row)}
         self._mostly_known = 2 * sum(bool(self.inventory.called(row.name)) for row in rows) > len(rows)
 
     def _exact(self, row: Listed) -> list[Asset]:
-        return [asset for asset in self.inventory.coded(row.code) if name_key(asset.name) == name_key(row.name)]
+        return self._by_both.get((name_key(row.code), name_key(row.name)), [])
 
     def _renumbered(self, row: Listed) -> list[Asset]:
         """The assets of that name that had no number, or had another one before the form's rows shifted."""

@@ -32,6 +32,8 @@ _MENTION = {
 _BEFORE = re.compile(r"(?:^|[\s(（\[【:：、,，;；/／以按为是表]|单位|人民币)$")
 _BEHIND = re.compile(r"$|[\s)）\]】、,，;；。./／计为填]|人民币")
 _FIGURE_BEFORE = re.compile(r"(?:\d ?|[一二两三四五六七八九十百])$")
+_UNIT_LINE = re.compile(r"[(（]?(?:金额|面积)?单位[:：(（]")
+_STRAY_UNIT = re.compile(r"(?:.{0,6}(?:单位|金额|[以按])[为是:： ]?)?[万千亿]元计?。?")
 _RATE = re.compile(r"[/／]\s*(?:[亩月季天日㎡m]|平|半年)")
 _HAS_FIGURE = re.compile(r"[1-9１-９一二两三四五六七八九十壹贰叁肆伍陆柒捌玖]|^0")
 _OWN_UNIT = {
@@ -68,10 +70,11 @@ def _quote(text: str, found: re.Match[str]) -> str:
 
 
 def _read_text(text: str, code: str, measure: Measure, where: str, evidence: Evidence) -> None:
-    """Note the units that a head, a title or a note names; `where` is one of these words."""
+    """Note the units that a head, a title, the name of the sheet or a note names; `where` is one of these words."""
     said = {
         "head": _("列名写着“%(text)s”。"),
         "title": _("表头上写着“%(text)s”。"),
+        "name": _("工作表叫“%(text)s”。"),
         "note": _("说明里写着“%(text)s”。"),
     }
     text, stated = text[:LONGEST_TEXT], dict[str, str]()
@@ -83,7 +86,7 @@ def _read_text(text: str, code: str, measure: Measure, where: str, evidence: Evi
         rate = code == "yearly" and where != "head" and _RATE.match(text, found.end())
         if alone and unit and not rate:
             stated.setdefault(unit, sentence)
-        elif measure is MONEY and (alone or (where != "note" and found[0] in {"万元", "千元"})):
+        elif measure is MONEY and (alone or (where in {"head", "title"} and found[0] in {"万元", "千元"})):
             evidence.hints.append(sentence)
     if len(stated) == 1:
         evidence.clear = stated | evidence.clear
@@ -141,6 +144,15 @@ def _read_rows(draft: Draft, column: int, measure: Measure, bare: Sequence[Line]
                 }
 
 
+def _read_other_columns(draft: Draft, bare: Sequence[Line], evidence: Evidence) -> None:
+    """Note a remark such as 万元 or 单位：万元 in a column that is not read: it may be about any figure of its row."""
+    unread = set(draft.unread_columns)
+    for at, head in enumerate(draft.sheet.head):
+        texts = (line.cells[at].text for line in bare if head in unread)
+        if found := next(filter(_STRAY_UNIT.fullmatch, texts), ""):
+            evidence.hints.append(_("“%(column)s”这一列写着“%(text)s”。") % {"column": head, "text": found})
+
+
 def _read_neighbours(texts: Sequence[str], bare: Sequence[str], measure: Measure, evidence: Evidence) -> None:
     """Note cells with a unit of their own that put the bare figures in doubt."""
     if measure is AREA:
@@ -159,11 +171,15 @@ def _gather(draft: Draft, code: str, measure: Measure, bare: Sequence[Line]) -> 
     title = sheet.title
     for head in sheet.head:  # a head that is merged over two rows stands in the title too
         title = title.replace(head, " ") if len(head) > 3 and _MENTION[measure.name].search(head) else title
+    beside = [head for head in sheet.head if _UNIT_LINE.match(head)]  # written behind the last head
     _read_text(sheet.head[column], code, measure, "head", evidence)
-    _read_text(title, code, measure, "title", evidence)
+    _read_text(" ".join((title, *beside)), code, measure, "title", evidence)
+    _read_text(sheet.name, code, measure, "name", evidence)
     for note in dict.fromkeys(sheet.notes):
         _read_text(note, code, measure, "note", evidence)
     _read_rows(draft, column, measure, bare, evidence)
+    if measure is MONEY:
+        _read_other_columns(draft, bare, evidence)
     texts = [line.cells[column].text for line in draft.all_lines]
     _read_neighbours(texts, [line.cells[column].text for line in bare], measure, evidence)
     return evidence

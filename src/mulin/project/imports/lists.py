@@ -141,6 +141,7 @@ KINDS = {
             KEEPS,
             STAKES,
             collective.StakesImport,
+            steps=(collective.read_unit_of_shares,),
             last_steps=(collective.ask_about_rounded_accounts,),
         ),
     )

@@ -122,7 +122,8 @@ def _said(request: Request, upload: staging.Staged) -> HttpResponse:
     if kind is not None and request.viewer.can_somewhere(kind.verb):
         sheet, asked = request.POST.get("sheet", upload.sheet)[:120], request.POST.get("coordinates", "")
         coordinates = asked if asked in Coordinates else upload.coordinates
-        staging.note(replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates))
+        answers = upload.answers if (kind.code, sheet) == (upload.kind, upload.sheet) else {}
+        staging.note(replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers))
     return redirect("imports:staged", upload.uuid)
 
 

@@ -34,8 +34,13 @@ def show_sum(fen: int) -> str:
     return f"{exact}（{'' if rounded * size == fen * 100 else '≈'}{costs.figure(rounded)} {unit}）"
 
 
+def in_unit(text: str, unit: str) -> str:
+    """A bare figure with the unit of its column behind it; any other text as it is."""
+    return f"{text}{unit}" if text[-1:].isdecimal() else text
+
+
 def _counted(name: str, show: Callable[[int], str], *words: str) -> Measure:
-    return Measure(name, lambda text, _unit: typed.read_count(text, *words), show)
+    return Measure(name, lambda text, unit: typed.read_count(in_unit(text, unit), *words), show)
 
 
 MONEY = Measure(

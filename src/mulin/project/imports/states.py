@@ -142,11 +142,13 @@ class Vocabulary:
         columns = sorted(_find_columns(draft, self), key=lambda column: column.sort)
         groups = list(_find_groups(draft, self, columns))
         answers = [(group, draft.ask(_build_question(draft, self, group))) for group in groups]
+        draft.mark_read(*(group.column.position for group in groups))
         skipped = {line for group, answer in answers if answer == SKIP for line in group.cells}
         for group, answer in reversed(answers):  # so that the word of a state column is the one that stays
             for line in group.cells:
                 _apply(draft, self, group, answer, line)
         for column in (one for one in columns if one.sort is Sort.DAY):
+            draft.mark_read(column.position)
             for row in draft.sheet.lines:
                 if text := row.cells[column.position].text:
                     draft.set_text(row.number, ENDED_ON, text)

@@ -105,6 +105,7 @@ def ask_about_secrecy(draft: Draft) -> None:
         )
         text = _("“%(column)s”说反映人要求保密（%(lines)s）。这些行怎么办？")
         answer = draft.ask(Question(f"secret:{head}", text % {"column": head, "lines": describe_lines(lines)}, choices))
+        draft.mark_read(column)
         for line in lines if answer == SECRET else ():
             draft.set_text(line, SECRET, SECRET)
         leave_out(draft, set(lines) if answer == SKIP else set())

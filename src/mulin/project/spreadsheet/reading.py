@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 
 from django.utils.translation import gettext as _
@@ -17,6 +18,7 @@ MOST_BYTES, ALL_BYTES = 10 * 1024 * 1024, 64 * 1024 * 1024  # on the desk, for t
 UNPACKED = 10  # times as large as its file may a workbook be inside
 LONGEST_CELL = 2000
 WEB_ROWS, ALL_ROWS = 20_000, 100_000
+_SAYS_MORE = re.compile(r"[万千亿：:（(]元|[亩㎡]|平方米|上次导入时的选择")  # such a title is read after all
 MORE_ROWS = 1000  # titles, notes and hidden rows that may stand beside the entries
 
 
@@ -55,7 +57,7 @@ def read(
         raise BadTable(
             _("行数太多，这里一次最多 %(most)s 行。请分成几个文件，或者请管理员用命令导入。") % {"most": most_rows}
         )
-    if top:
+    if top and not any(_SAYS_MORE.search(cell.text) for line in above[:top] for cell in line.cells):
         told.append(_("列名在第 %(line)s 行，它上面的标题没有读。") % {"line": above[top].number})
     if grid.far:
         told.append(
@@ -78,6 +80,7 @@ def read(
         "part" in left_out or entries.is_part(part.name),
         tuple(totals),
         title=" ".join(cell.text for line in above[:-1] for cell in line.cells if cell.text),
+        name=part.name,
         notes=tuple(notes),
         overflow=overflow,
         overflow_head=names[last] if overflow else "",

@@ -51,6 +51,7 @@ class Sheet:
 
     `divided`: headings such as 第三组 stood between the rows. `totals`: the lines of totals that were left out.
     `partial`: these are only some rows of a list. `title`: what stands above the lowest row of heads.
+    `name`: that of the sheet in its workbook.
     `notes`: the notes and headings below the heads. `returned`: the choices that a file of returned rows brings along.
     `overflow`: rows of a CSV file with more cells than heads. Their cell below `overflow_head` holds all the rest of
     the row; here is, by line, what it held without that.
@@ -66,6 +67,7 @@ class Sheet:
     totals: tuple[Line, ...] = ()
     partial: bool = False
     title: str = ""
+    name: str = ""
     notes: tuple[str, ...] = ()
     returned: Mapping[str, str] = field(default_factory=dict)
     overflow: Mapping[int, Cell] = field(default_factory=dict)
