@@ -62,8 +62,8 @@ def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker
     page = worker.get(PILE, {"n": [second, first], "do": "open"}, follow=True)
     form, action = page.context["open_form"], f"/desk/voice/{first}/open/?together={second}"
     assert f'action="{action}"' in page.text
-    sent = {name: form[name].value() for name in ("title", "category", "klass", "together")}
-    worker.post(action, {**sent, "ask": world.property.uuid})
+    sent = {name: form[name].value() for name in ("category", "klass", "together")}
+    worker.post(action, {**sent, "title": "楼道照明维修", "ask": world.property.uuid})
     assert worker.post(f"{PILE}?do=join", {"n": rest, "number": second, "reason": "同一件"}).status_code == 422
     worker.post(f"{PILE}?do=join", {"n": rest, "number": first.lower(), "reason": "同一件"})
     assert Matter.objects.values_list("voice_count", "category", "phase").get() == (4, "safety", "asked")

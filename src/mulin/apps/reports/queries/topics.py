@@ -16,4 +16,5 @@ def with_public_title(topics: QuerySet[Topic]) -> QuerySet[Topic]:
     """
     links = VoiceLink.objects.filter(voice__topics=OuterRef("pk"), undone_at=None, matter__merged_into="")
     ranked = links.values("matter", "matter__title").annotate(n=Count("pk")).order_by("-n", "matter")
-    return topics.annotate(public_title=Coalesce(Subquery(ranked.values("matter__title")[:1]), Value("")))
+    title = Coalesce(Subquery(ranked.values("matter__title")[:1]), Value(""))
+    return topics.annotate(public_title=title)  # type: ignore[no-redef]  # the model declares only its type
