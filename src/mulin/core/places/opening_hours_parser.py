@@ -174,8 +174,7 @@ class _Reader:
             self._stop(text)
         elif kind == "aside":
             self.outside = len(self.days)
-        if self.pause and self._ends_with_pause():
-            self._cut_pause()
+        self._check_slot(text)
         self.span = kind == "to" or (self.span and kind == "skip")
 
     def _ends_with_pause(self) -> bool:
@@ -183,8 +182,12 @@ class _Reader:
         last = self.times[-4:]
         return len(last) == 4 and not len(self.times) % 2 and last[0] < last[2] < last[3] < last[1]
 
-    def _cut_pause(self) -> None:
-        self.times[-4:], self.pause = sorted(self.times[-4:]), False
+    def _check_slot(self, word: str) -> None:
+        """After each word: no comma stands inside a slot, and a complete pause is cut out of the slot before it."""
+        if "," in word and len(self.times) % 2:  # 8、10点 are two times
+            raise _Wrong
+        if self.pause and self._ends_with_pause():
+            self.times[-4:], self.pause = sorted(self.times[-4:]), False
 
     def _begin(self, kind: str) -> None:
         if self.times:
