@@ -40,7 +40,8 @@ def press(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str
     [
         ("sum", "1.2万", "12,000 元"),
         ("sum", "三千五", "3,500 元"),
-        ("area", "一亩半", "1,000 平方米"),
+        ("area", "一亩半", "1,000 平方米（1.5 亩）"),
+        ("area", "一百二", "120 平方米"),
         ("rise", "三年一递增5%", "每 3 年涨 5%"),
         ("shares", "一百二", "120 股"),
         ("hours", "工作日朝九晚五", "周一至周五 09:00–17:00"),
@@ -56,7 +57,7 @@ def test_a_reading_is_shown_once(name: str, text: str, reading: str) -> None:
     first = press(Everything(), **{name: text})
     assert first.errors == {name: [f"{text} → {reading}"]}
     page = first.as_div()
-    assert "没错就再按一次" in page
+    assert "还没有存" in page
     assert "要改" not in page
     assert press(first).is_valid()
 

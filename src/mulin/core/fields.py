@@ -239,9 +239,13 @@ class AreaField(_Hundredths):
             raise
 
     def describe(self, text: str, value: int) -> str:
-        """Square metres, unless a plain figure and its unit were typed."""
-        plain = _PLAIN_AREA.fullmatch(typed.plain_value(text))
-        return "" if plain else _("%(n)s 平方米") % {"n": costs.figure(value)}
+        """Square metres, and mu for who typed those; nothing for a plain figure and its unit."""
+        if _PLAIN_AREA.fullmatch(typed.plain_value(text)):
+            return ""
+        figures = {"metres": costs.figure(value), "mu": costs.figure(round(value / typed.AREA_UNITS["亩"]))}
+        if typed.read_area(text, self.unit).own_unit == "亩":
+            return _("%(metres)s 平方米（%(mu)s 亩）") % figures
+        return _("%(n)s 平方米") % {"n": figures["metres"]}
 
 
 class PhoneField(ReadField):
