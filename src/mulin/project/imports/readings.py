@@ -102,7 +102,8 @@ def _show_value(code: str, value: Any, labels: Mapping[str, Words]) -> str | Non
         return _("、").join(str(labels[code].get(one, one)) for one in codes)
     if code == "rise":
         rise, years = value
-        return _("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": costs.figure(rise)} if rise else _("不涨")
+        said = _("每年涨 %(rise)s%%") if years == 1 else _("每 %(n)s 年涨 %(rise)s%%")
+        return said % {"n": years, "rise": costs.figure(rise)} if rise else _("不涨")
     if code == "id_card":
         return _("%(year)s 年生") % {"year": value}
     return _show(value)
@@ -112,8 +113,9 @@ def _place_values(row: Row, columns: Mapping[str, object]) -> dict[str, Any]:
     """The values of a row by the field in whose column they are shown: one value may be read from several cells."""
     values = dict(row.values)
     place = values.get("community")
-    if isinstance(place, Home) and row.text("door"):
-        values["door"] = values.pop("community")
+    if isinstance(place, Home):
+        finest = next((code for code in ("door", "building", "compound") if row.text(code)), "community")
+        values[finest] = values.pop("community")
     elif isinstance(place, tuple):  # a message's place, and the words for it
         spot = next((code for code in ("where", "door") if row.text(code)), "community")
         values[spot] = values.pop("community")[0]
