@@ -15,8 +15,8 @@ from pathlib import Path
 from mulin.core.csv_export import as_csv
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.project.imports import console, history, memory
-from mulin.project.imports.fields import VOICES, doubted, guess
+from mulin.project.imports import console, history, memory, returned
+from mulin.project.imports.fields import VOICES, doubted
 from mulin.project.imports.lists import KINDS, ask_questions, bring_in
 from mulin.project.imports.models import Import
 from mulin.project.imports.plan import FIRST_ROWS, Plan
@@ -37,10 +37,11 @@ class Outcome:
     unread: list[str] = field(default_factory=list)
     told: list[str] = field(default_factory=list)
     source: Import | None = None
+    choices: dict[str, str] = field(default_factory=dict)  # what the rejects take along
 
 
-def mapping(head: tuple[str, ...], chosen: Mapping[str, str]) -> dict[str, int]:
-    """Which column holds what: as chosen, else guessed from its name.
+def mapping(head: tuple[str, ...], chosen: Mapping[str, str], last: memory.Memory | None = None) -> dict[str, int]:
+    """Which column holds what: as chosen now or `last` time, else guessed from its name.
 
     Raises
     ------
@@ -49,7 +50,7 @@ def mapping(head: tuple[str, ...], chosen: Mapping[str, str]) -> dict[str, int]:
     """
     known, there = {one.code for one in VOICES}, "、".join(filter(None, head))
     names = [name.strip().lower() for name in head]
-    found = guess(VOICES, head)
+    found = (last or memory.Memory()).choose_columns(VOICES, head)
     for what, name in chosen.items():
         if what not in known:
             raise BadTable(f"没有“{what}”这一项；可以写：{'、'.join(sorted(known))}")
@@ -98,16 +99,19 @@ def run(
     data = path.read_bytes()
     found = read(data, sheet=sheet, most_rows=EVERY_ROW, most_bytes=ALL_BYTES, longest=ALL_BYTES)
     found = found.part(0, limit) if limit else found
-    mapped, kind = mapping(found.head, chosen), KINDS["voices"]
+    found, kind = returned.without_reasons(found) if returned.CHOICES in found.title else found, KINDS["voices"]
     last, given = memory.recall(kind.code, found.head, by), console.parse_answers(answers)
-    last = memory.Memory(last.headings) if afresh else last
+    last = (memory.Memory(last.headings) if afresh else last).with_returned(found)
+    mapped = mapping(found.head, chosen, last)
+    sys.stdout.writelines(f"{line}\n" for line in console.describe_columns(last, found.head))
     draft = ask_questions(kind, found, mapped, by=by, community=place, given=given, remembered=last.answers)
     console.check_answers(draft, given, other_sheets=other_sheets)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_questions(draft))
     console.require_answers(draft)
     choices = last.updated(found.head, mapped, draft)
+    carried = returned.collect_choices(found.head, draft) if draft.answers else {}
     found, mapped = draft.sheet, draft.mapped
-    outcome = Outcome(unread=draft.unread_columns, told=[*found.told, *kind.remarks(found, mapped)])
+    outcome = Outcome(unread=draft.unread_columns, told=[*found.told, *kind.remarks(found, mapped)], choices=carried)
     first = found if dry else found.part(0, FIRST_ROWS)
     plan = kind.make(by=by, now=now, community=place).check(first, mapped)
     readings = describe_values(kind.code, draft, plan)
@@ -151,4 +155,5 @@ def write_rejects(path: Path, outcome: Outcome) -> None:
     """The rows that did not come in, with the reason, ready to be mended and read again."""
     names = list(dict.fromkeys(name for _line, _why, cells in outcome.rejected for name in cells))
     rows = [[line, why, *(cells.get(name, "") for name in names)] for line, why, cells in outcome.rejected]
-    path.write_bytes(as_csv([["行号", "退回的原因", *names], *rows]))
+    above = [[returned.format_choices(outcome.choices)]] if outcome.choices else []
+    path.write_bytes(as_csv([*above, ["行号", "退回的原因", *names], *rows]))

@@ -146,6 +146,15 @@ def test_a_term_in_one_cell_and_a_cell_that_shows_a_percentage(village):
         500,
     )
     assert bring("contracts", f"{LEASES},租期\n机动地,别家,{TERM},900,29年\n") == (1, 0, 0)
+    terms = {
+        "老厂房": "2020-03-05,十年",
+        "老小学": ",2020.3.5至2030.3.4（10年）",
+        "插秧机": ",10年（2020.3.5-2030.3.4）",
+    }
+    text = "资产名称,承租方,年租金,起始日期,租期\n" + "".join(f"{what},丙,9,{term}\n" for what, term in terms.items())
+    assert bring("contracts", text) == (3, 0, 0)
+    days = Contract.objects.filter(tenant="丙").values_list("starts_on", "ends_on")
+    assert set(days) == {(date(2020, 3, 5), date(2030, 3, 4))}
 
 
 @verified

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective import wording
 from mulin.apps.collective.actions import assets, contracts, members
 from mulin.apps.collective.models import Asset, Books, Contract, Stake
-from mulin.apps.collective.rules import measures
+from mulin.apps.collective.rules import measures, rent
 from mulin.core import gate, typed
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
@@ -29,6 +29,9 @@ from mulin.project.imports.questions import Draft, Question
 from mulin.project.spreadsheet import Sheet
 
 ENDED = "导入时已经结束"  # stored as the contract's reason; the sheet's own remark may be private
+_COUNT = r"(?:\d{1,2}|[一二两三四五六七八九十]{1,3})"
+_YEARS = re.compile(rf"({_COUNT})\s?年")
+_YEARS_BESIDE = re.compile(rf"(?P<before>.+?) ?[(,] ?共?{_COUNT}年\)?|{_COUNT}年 ?[(,](?P<behind>[^)]+)\)?")
 KEPT_DIGITS = 15  # of a number in a spreadsheet
 
 
@@ -58,7 +61,7 @@ class ContractsImport(BooksListImport):
     def _term(self, row: Row) -> tuple[date, date]:
         """The first and the last day, from their own columns or from one cell that holds both."""
         if row.text("term") and not (row.text("starts_on") and row.text("ends_on")):
-            first, last = row.read("term", (date.min, date.min), typed.read_term, row.text("term"))
+            first, last = row.read("term", (date.min, date.min), _read_term, row.text("term"), row.text("starts_on"))
             if "term" not in row.faults:
                 row.values["term"] = wording.span(first, last)
                 for code, day in (("starts_on", first), ("ends_on", last)):
@@ -142,6 +145,17 @@ class ContractsImport(BooksListImport):
         """Write what was checked."""
         for books, rows in self.rows.items():
             journal.made(contracts.write(books=books, contracts=rows, by=self.by, now=self.now))
+
+
+def _read_term(text: str, starts_on: str) -> tuple[date, date]:
+    """The first and the last day from two days, perhaps with their years beside them, or from years and a first day."""
+    written = typed.plain_value(text)
+    if starts_on and (found := _YEARS.fullmatch(written)):
+        first, years = typed.day(starts_on), typed.whole(found[1])
+        if 0 < years <= contracts.LONGEST_LISTED:
+            return first, rent.last_day(first, years)
+    beside = _YEARS_BESIDE.fullmatch(written)
+    return typed.read_term((beside["before"] or beside["behind"]) if beside else text)
 
 
 def _read_rise(text: str, head: str) -> tuple[int, int]:

@@ -93,12 +93,11 @@ def run(args: argparse.Namespace) -> int:
 
 
 def _mapped(args: argparse.Namespace, fields: Any, head: tuple[str, ...], last: Memory) -> dict[str, int]:
+    from mulin.project.imports.console import describe_columns  # noqa: PLC0415
     from mulin.project.imports.fields import doubted  # noqa: PLC0415
 
     mapped = last.choose_columns(fields, head)
-    if last.columns:
-        chosen = "，".join(f"{what}={'不读' if index is None else head[index]}" for what, index in last.columns.items())
-        sys.stdout.write(f"照上次导入同样列名的表时选的：{chosen}。不照上次的，请加 --afresh。\n")
+    _print(describe_columns(last, head))
     known = {one.code for one in fields}
     for part in args.map:
         what, equals, column = part.partition("=")

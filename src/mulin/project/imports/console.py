@@ -6,6 +6,7 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 
 from mulin.core import typed
+from mulin.project.imports.memory import Memory
 from mulin.project.imports.questions import Asked, Draft, Origin
 from mulin.project.imports.readings import Readings
 from mulin.project.spreadsheet import BadTable
@@ -46,6 +47,13 @@ def check_answers(draft: Draft, given: Mapping[str, str], *, other_sheets: bool 
                 raise BadTable(f"“{key}”不能回答“{value}”；可以写：{'、'.join(dict(question.choices))}")
         elif not (draft.open_questions or other_sheets):  # these may still lead to this one
             raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{'、'.join(draft.asked) or '无'}")
+
+
+def describe_columns(last: Memory, head: tuple[str, ...]) -> Iterator[str]:
+    """The columns that are taken over from an earlier import, if there are any."""
+    if last.columns:
+        chosen = "，".join(f"{what}={'不读' if index is None else head[index]}" for what, index in last.columns.items())
+        yield f"照上次导入同样列名的表时选的：{chosen}。不照上次的，请加 --afresh。"
 
 
 def describe_questions(draft: Draft) -> Iterator[str]:

@@ -99,6 +99,11 @@ def collect_choices(head: tuple[str, ...], draft: Draft, coordinates: str = "") 
     return choices | columns | ({COORDINATES: coordinates} if coordinates else {})
 
 
+def format_choices(choices: Mapping[str, str]) -> str:
+    """The line that holds them, above the heads of a returned file."""
+    return CHOICES + json.dumps(choices, ensure_ascii=False)
+
+
 def find_coordinates(sheet: Sheet) -> str:
     """The map that was named for the list from which these rows were returned."""
     named = sheet.returned.get(COORDINATES, "")
@@ -139,7 +144,7 @@ def build(
     blank = [Cell("")] * len(more)
     rows = [[*line.cells, *blank, Cell("；".join(why[line.number]))] for line in sheet.lines if line.number in why]
     # Columns that were only left unread need no line: the same headings recall that (`memory.py`).
-    carried = CHOICES + json.dumps(choices, ensure_ascii=False) if choices and (more or any(choices.values())) else ""
+    carried = format_choices(choices) if choices and (more or any(choices.values())) else ""
     above = [text[:MOST_SIGNS] for text in (sheet.title, carried) if text]
     if not data.startswith(WRITTEN_BY_EXCEL):
         return _csv(data, above, head, rows)
