@@ -37,6 +37,7 @@ from mulin.apps.voice.rules import petition
 from mulin.core.gate import Viewer
 from mulin.core.people.actions import erase
 from mulin.core.people.models import Person
+from mulin.core.places.models import Place
 from tests.actions.lines import Open, Step
 from tests.actions.scene import Scene, who_may
 from tests.world import photo
@@ -60,6 +61,10 @@ UNCHECKED = {
 def record(s: Scene, speaker: Person | None = None, by: Viewer | None = None) -> Slip:
     said = {"words": "楼道的灯坏了", "channel": "counter", "place": s.world.door}
     return intake.record(speaker=Speaker(person=speaker or s.world.wang), by=by or s.worker, now=s.now, **said)
+
+
+def record_at(s: Scene, place: Place) -> str:
+    return intake.record(words="路灯坏了", channel="counter", place=place, **s.system).voice.thread.number
 
 
 def hear(s: Scene, speaker: Person | None = None) -> str:
@@ -156,11 +161,12 @@ def test_opening_and_joining(s: Scene) -> None:
     do(joining.merge, number=second, into=number, reason="还是一件事")
     do(joining.unmerge, number=second, reason="并错了")
 
-    # Merging takes the verb at both matters.
-    far = intake.record(words="路灯坏了", channel="counter", place=s.world.yx, **s.system).voice.thread.number
+    # Between two communities it takes the verb in both.
+    far = record_at(s, s.world.yx)
     matters.open_matter(number=far, by=s.clerk, now=s.now, **WORDING)
     both = {"reason": "一件事", "allowed": "matter.open and matter.open elsewhere", "by": s.clerk}
     do(joining.merge, number=far, into=number, **both)
+    do(joining.link, voice=record_at(s, s.world.yx), matter=number, **both)
 
 
 @who_may(

@@ -95,11 +95,15 @@ def link(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str = ""
     """Join a waiting voice to a matter that is already there; the older clock governs.
 
     With `same`, the waiting voices of the community that say letter for letter the same join with it.
+    A voice changes the matter's clock and who judges it, so another community's matter takes the verb there too.
     """
     with writing(by=by, now=now) as writer:
         transition = take(writer, matter)
         row = take_voice(voice)
         gate.need(by, "matter.open", row)
+        elsewhere = community_path(row.place_path) != community_path(transition.matter.place_path)
+        if elsewhere and not gate.may(by, "matter.open", transition.matter):
+            raise Refusal(_("那件事是别的社区的。请把这条转给那个社区，或者请街道办来归。"))
         _waiting(row)
         return tie(writer, transition, [row, *others(row, by=by, same=same)], reason)
 
