@@ -29,7 +29,7 @@ Action = Callable[..., Any]
 
 STREET, HERE, ELSEWHERE = "BG/", "BG/GH/", "BG/YX/"  # of tests/world.py; every scenario plays in HERE
 SIGNED_IN = "signed in"
-EVERY_VERB = tuple(Grant(verb, STREET) for verb in VERBS)
+EVERY_VERB = tuple(Grant(verb, path) for verb in VERBS for path in (STREET, HERE))
 TOO_NARROW = {"": (ELSEWHERE,), "at street": (HERE, ELSEWHERE), "anywhere": (), "elsewhere": (HERE,)}
 
 
@@ -110,8 +110,8 @@ class Line:
                 for lacked, path in product(names, (HERE, ELSEWHERE))
                 if all(path in TOO_NARROW[verb.where] for verb in lacking if verb.name == lacked)
             ]
-            label = f"every verb but {', '.join(sorted(names))} at this place" if names else "every verb"
-            misses[label] = (*others, *misplaced)
+            said = ", ".join(sorted({f"{verb.name} {verb.where or 'here'}" for verb in lacking}))
+            misses[f"every verb but {said}" if said else "every verb"] = (*others, *misplaced)
         return misses
 
 

@@ -23,8 +23,11 @@ from mulin.apps.care.actions import (
     wrong_person,
 )
 from mulin.apps.care.actions.needing import Needed, Offer
-from mulin.apps.care.models import Contact, Emergency, FollowUp, Pair, Visit
+from mulin.apps.care.models import Contact, Emergency, FollowUp, Pair, Run, Visit
 from mulin.apps.care.views import doing
+from mulin.core.access.actions import grant_role
+from mulin.core.access.models import Login
+from mulin.core.jobs.running import run_one
 from tests.actions.lines import Open, Step
 from tests.actions.scene import Scene, who_may
 from tests.apps.care.town import YES, helps, needs, paired, person
@@ -132,6 +135,18 @@ def test_pairing_and_parting(s: Scene) -> None:
     do(pairing.answer_many, willing={str(pair.uuid): ["home"]})
 
 
+@who_may({})
+def test_the_job_of_pairing_checks_its_asker_again(s: Scene) -> None:
+    list_both(s)
+    login = Login.objects.get(username=s.worker.name)
+    for place, proposals in ((s.world.yx, 0), (s.world.gh, 1)):  # where she works by the time the job runs
+        whole_street.ask(path=s.world.gh.path, by=s.worker, now=s.now)
+        grant_role(login, role="worker", place=place, **s.system)
+        while run_one(lambda: s.now):
+            pass
+        assert Run.objects.count() == proposals
+
+
 @who_may(
     {
         visits.plan: HELPERS_SIDE,
@@ -160,7 +175,9 @@ def test_visits(s: Scene) -> None:
 
     visit = do(visits.scan, visit=arrange(s, pair), outcome="")
     do(visits.end_late, visit=visit, left_at=s.wait(hours=1), outcome="thing")
-    do(visits.asked, visit=Visit.objects.get(pk=visit.pk))
+    visit.refresh_from_db()
+    do(visits.asked, visit=visit)
+    do(visits.asked, visit=visit, allowed=WORKER)  # its follow-up, which checks too, is done by now
     do(visits.begin, visit=arrange(s, pair), how=Visit.How.SLIP, allowed="care.work but not helper")
 
 

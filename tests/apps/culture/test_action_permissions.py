@@ -113,7 +113,7 @@ def test_places_of_a_course(s: Scene) -> None:
     course, wang = announce_course(s, seats=2, kept=1), s.world.wang
     do = partial(s.do, number=course.number, by=s.worker)
     do(signing.give_back, code=do(signing.sign_up, party=[wang]))
-    do(signing.give_back, code=do(signing.sign_up, party=[wang], kept=True, allowed=RUNNERS))
+    do(signing.give_back, code=do(signing.sign_up, party=[wang], kept=True, allowed=f"{RUNNERS} but not guest"))
     do(
         signing.give_back,
         code=do(signing.sign_up, party=[wang], namesake=True, allowed=f"{RUNNERS} or guest and activity.run anywhere"),

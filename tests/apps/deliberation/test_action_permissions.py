@@ -10,11 +10,14 @@ from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.actions import series
 from mulin.apps.deliberation.models import Duty, Series
 from mulin.apps.voice.actions import intake
+from mulin.core.access.actions.cards import resident_login
+from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import Count
 from tests.actions.scene import Scene, who_may
 
 CALLER = "meeting.call"
+NOT_THE_MOVER = "meeting.call but not mover"
 
 
 def open_session(s: Scene, procedure: str, about: str = "") -> tuple[str, list[UUID]]:
@@ -60,8 +63,8 @@ def put_to_the_vote(s: Scene, number: str, seats: list[UUID]) -> UUID:
         actions.amend: CALLER,
         actions.second: CALLER,
         actions.close_debate: CALLER,
-        actions.count: CALLER,
-        actions.correct_count: CALLER,
+        actions.count: "meeting.call but not mover or named",
+        actions.correct_count: "meeting.call but not mover or named",
         actions.reopen: CALLER,
         actions.carry_on: CALLER,
         series.join: CALLER,
@@ -82,13 +85,24 @@ def test_in_the_room(s: Scene) -> None:
 
     do(actions.withdraw, motion=do(actions.move, item=1, text="不装", mover=seats[0]).uuid)
     motion = actions.move(number=number, item=1, text="装道闸", mover=seats[0], **s.system).uuid
-    do(actions.amend, motion=motion, text="装刷卡道闸")
+    do(actions.amend, motion=motion, text=f"装刷卡道闸，推举{s.colleague.name}管")
     do(actions.second, motion=motion, seat=seats[1])
     do(actions.close_debate, motion=motion)
     do(actions.reopen, motion=motion)
     actions.close_debate(number=number, motion=motion, **s.system)
+    s.party("mover", Viewer(ref=f"login:{resident_login(s.world.wang, now=s.now).uuid}"))
+    s.party("named", s.colleague)
     do(actions.count, motion=motion, counts=[Count("hand", 3, 0, 0)])
     do(actions.correct_count, motion=motion, counts=[Count("hand", 2, 1, 0)], reason="数错了")
+    meetings.stand_aside(number=number, seat=seats[0], order=1, **s.system)
+    do(
+        actions.list_options,
+        item=1,
+        money=900,
+        options=[("道闸", 600), ("路灯", 500)],
+        anew=True,
+        allowed=NOT_THE_MOVER,
+    )
     do(series.join, series=Series.objects.create(title="停车", place_path=s.world.gh.path, begun_at=s.now))
     do(actions.carry_on, title="再议停车", procedure="council")
 

@@ -61,6 +61,17 @@ def test_preparing_an_election(s: Scene) -> None:
     do(candidates.describe, order=2, woman=False, speech="多走动")
     do(candidates.check, order=2, checker="选举委员会")
     do(candidates.withdraw, order=2, reason="本人不愿意")
+    nominee = s.person("想参选的书记")
+    s.party("nominee", nominee)
+    do(
+        candidates.nominate,
+        who=nominee,
+        posts=["member"],
+        woman=False,
+        proposer="party",
+        allowed=f"{RUNNER} or nominee",
+    )
+    s.dismiss("nominee")
     do(opening.cancel, reason="改期")
     again = {"code": "residents", "starts_at": s.now, "room": "礼堂", "deputies": 0, "members": 4}
     s.do(opening.open_election, group=s.world.committee, **again, by=s.secretary)

@@ -40,7 +40,8 @@ def test_demanding_a_meeting(s: Scene) -> None:
 
     number = demands.start(topic="路灯", **asked, **s.system).thread.number
     Demand.objects.filter(thread__number=number).update(state=Demand.State.REACHED)
-    do(demands.convene, number=number, by=s.secretary)
+    for _new_then_known in range(2):
+        do(demands.convene, number=number, by=s.secretary)
 
 
 @who_may(

@@ -25,7 +25,7 @@ from mulin.apps.press.queries.signs import Spot
 from mulin.apps.press.rules import composing, method_file
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.press.rules.methods import Card
-from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions import intake, matters
 from mulin.core.people.actions import withdraw_consent
 from mulin.core.records import attachments
 from mulin.engines.identity import MOTIFS
@@ -100,6 +100,8 @@ def test_praise(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     s.party("praised", s.world.li)
     voice = intake.record(words="李师傅常帮忙", channel="counter", place=s.world.gh, **s.system).voice.thread.number
+    wording = {"title": "谢谢李师傅", "description": "常帮忙", "category": "other", "klass": "ordinary"}
+    matters.open_matter(number=voice, by=s.worker, now=s.now, **wording)  # its number is public, its words are not
     uuid = do(praising.propose, voice=voice, person=s.world.li, said=STORY).uuid
     do(praising.agree, uuid=uuid)
     do(praising.decline, uuid=uuid)
@@ -126,7 +128,7 @@ def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
         issues.reshape: PUBLISHER,
         issues.change: PUBLISHER,
         photos.name_people: PUBLISHER,
-        printing.print_issue: PUBLISHER,
+        printing.print_issue: "press.publish but not rewriter",
         printing.take_back: PUBLISHER,
         printing.correct: PUBLISHER,
     }
@@ -139,7 +141,9 @@ def test_the_newspaper(s: Scene) -> None:
     issue = do(issues.begin, place=s.world.gh, shape=shape)
     do(issues.reshape, uuid=issue.uuid, shape=replace(shape, motto="大家办"))
     slot = Slot.objects.create(issue=issue, key="a", offered="灯亮了", offered_weight=5)
-    do(issues.change, uuid=issue.uuid, slot=slot.uuid, edit=composing.Edit(must=True), version=slot.version)
+    do(issues.change, uuid=issue.uuid, slot=slot.uuid, edit=composing.Edit(text="好了。"), version=1, by=s.clerk)
+    s.party("rewriter", s.clerk)
+    Slot.objects.filter(pk=slot.pk).update(stands=1)
 
     lay_out(s, issue, permit)
     do(photos.name_people, issue=issue, key="a", people="nobody", shown=[])

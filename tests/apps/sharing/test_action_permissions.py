@@ -120,6 +120,15 @@ def test_reserving_a_tool(s: Scene) -> None:
     do(reserving.still_comes, loan=loan)
     do(reserving.decline, loan=loan, answer="梯子坏了")
 
+    # Whoever wants the thing herself on that day does not turn the other away.
+    s.party("rival", s.world.li)
+    wish = reserving.Wish(day, day)
+    reserving.reserve(item=ladder, person=s.world.li, wish=wish, **s.system)
+    (loan,) = reserving.reserve(item=ladder, person=wang, wish=wish, **s.system)
+    do(reserving.decline, loan=loan, answer="有人先要", allowed=f"{KEEPERS} but not rival")
+    (loan,) = reserving.reserve(item=ladder, person=wang, wish=wish, **s.system)
+    do(waiting.give_up, loan=loan, allowed=f"{KEEPERS} or borrower but not rival")
+
     # She cannot ask in the name of a group that she does not run, nor overrule the station's rule.
     reserve(item=drill, wish=reserving.Wish(day, day), group=s.world.property, allowed=KEEPERS)
     reserve(item=saw, wish=reserving.Wish(day, day + timedelta(days=90)), anyway=True, allowed=KEEPERS)

@@ -80,4 +80,5 @@ def test_whole_populations(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     do(sampling.ask_all, number=running.make(plan=plan(s), by=s.secretary, now=s.now).thread.number)
     do(population.set_figures, within=s.world.gh.path, rows="GH 户 300", starts_on=s.today, source="普查")
-    do(yearly.begin, by=s.clerk)
+    for _new_then_known in range(2):
+        do(yearly.begin, by=s.clerk)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 
@@ -28,6 +27,7 @@ from mulin.apps.timebank.models import Help, Holder, Posting, Skill
 from mulin.core.people.models import Person
 from tests.actions.lines import Step
 from tests.actions.scene import Scene, resident, who_may
+from tests.world import _viewer
 
 KEEPER = "hours.keep"
 KEEPER_OR_HELPER = "hours.keep or helper"
@@ -96,9 +96,10 @@ def test_asking_and_helping(s: Scene) -> None:
     do(objecting.answer, row=row, counts=True, why="问过邻居", by=s.secretary)
 
     do(offering.offer, person=li, called="李师傅", service="visit", words="修家电", agreed=True)
-    do(offering.want, skill=Skill.objects.get(), person=wang, words="电扇坏了")
+    for _new_then_known in range(2):
+        do(offering.want, skill=Skill.objects.get(), person=wang, words="电扇坏了")
+        do(offering.volunteer, person=li, service="errands", path=path)
     do(offering.withdraw, skill=Skill.objects.get())
-    do(offering.volunteer, person=li, service="errands", path=path)
     do(ruling.choose, pack="nanjing", starts_on=s.today + timedelta(days=9), by=s.clerk)
 
 
@@ -109,7 +110,7 @@ def test_asking_and_helping(s: Scene) -> None:
         claims.look_again: f"{NO_PART} or approver",
         claims.refuse: NEITHER_SIDE,
         correcting.correct: f"{NEITHER_SIDE} or approver",
-        correcting.correct_people: NEITHER_SIDE,
+        correcting.correct_people: f"{NEITHER_SIDE} or right helper",
         reporting.mark_reported: KEEPER,
         proving.certify: KEEPER_OR_HELPER,
     }
@@ -125,7 +126,13 @@ def test_deciding_on_claims(s: Scene) -> None:
     do(proving.certify, person=s.world.li, year=first.ended.year)
     do(reporting.mark_reported, before=s.today, succeeded=bool)
     do(correcting.correct, row=first, began=first.began, ended=first.ended - timedelta(minutes=30), by=s.secretary)
-    do(correcting.correct_people, row=first, helper=s.person("赵义工"), served=s.world.wang)
+    s.party("right helper", right := s.person("赵义工"))
+    do(correcting.correct_people, row=first, helper=right, served=s.world.wang)
+    objected = objecting.object_to(row=confirmed_help(s), objection="no", by=s.worker, now=s.now)
+    objected.recorder = s.party("recorder", s.clerk).ref.removeprefix("login:")
+    objected.save()
+    shorter = {"began": objected.began, "ended": objected.ended - timedelta(minutes=30)}
+    do(correcting.correct, row=objected, **shorter, allowed=f"{NEITHER_SIDE} or recorder")
     do(claims.refuse, row=confirmed_help(s), why="没有去")
 
     row = earn(s, helper=s.world.wang, served=s.world.li)  # held, because they serve each other
@@ -174,8 +181,8 @@ def test_a_card(s: Scene) -> None:
     {
         clearing.draw_up: "hours.keep at street",
         clearing.discard: "hours.keep at street",
-        clearing.sign: "keeper and hours.keep but not drawer",
-        clearing.agree: "hours.keep at street but not drawer",
+        clearing.sign: "hours.keep but not drawer or other keeper",
+        clearing.agree: "hours.keep at street but not drawer or keeper or other keeper",
     }
 )
 def test_clearing_between_communities(s: Scene) -> None:
@@ -183,6 +190,7 @@ def test_clearing_between_communities(s: Scene) -> None:
     s.party("keeper", s.worker)
     s.do(clearing.discard, row=s.do(clearing.draw_up, by=s.clerk), by=s.clerk)
     row = clearing.draw_up(by=s.party("drawer", s.clerk), now=s.now)
+    other = s.party("other keeper", _viewer("yx-keeper", "worker", s.world.yx, None))
+    clearing.sign(row=row, path=s.world.yx.path, by=other, now=s.now)
     s.do(clearing.sign, row=row, path=s.world.gh.path, by=s.worker)
-    clearing.sign(row=row, path=s.world.yx.path, by=s.world.stranger, now=s.now)
-    s.do(clearing.agree, row=row, by=replace(s.clerk, ref="login:second-clerk", name="另一位"))
+    s.do(clearing.agree, row=row, by=_viewer("office-2", "office", s.world.street, None))

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import date, timedelta
 from functools import partial
+from uuid import uuid4
 
 from mulin.apps.voice import personal_data
 from mulin.apps.voice.actions import (
@@ -22,6 +23,7 @@ from mulin.apps.voice.actions import (
     own,
     petitions,
     photos,
+    promising,
     routes,
     rules,
     sheets,
@@ -32,12 +34,15 @@ from mulin.apps.voice.actions import (
 )
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.slips import Slip
+from mulin.apps.voice.actions.transition import take
 from mulin.apps.voice.models import Commitment, Learnt, Matter, Sheet, Voice
 from mulin.apps.voice.rules import petition
 from mulin.core.gate import Viewer
+from mulin.core.groups.actions import appoint
 from mulin.core.people.actions import erase
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
+from mulin.core.records.writing import writing
 from tests.actions.lines import Open, Step
 from tests.actions.scene import Scene, who_may
 from tests.world import photo
@@ -198,6 +203,8 @@ def test_answering(s: Scene) -> None:
     do = partial(s.do, number=number, by=unit)
     do(answering.accept, by=s.worker)
     do(answering.take_back)
+    answering.accept(number=number, by=unit, now=s.now)
+    do(answering.take_back, allowed="unit")  # what it accepted itself
     do(urging.urge, text="请快一点", due=day, by=s.clerk)
     do(urging.watch, text="街道盯着", due=day, by=s.clerk)
     do(urging.end_watch, text="不盯了", by=s.clerk)
@@ -207,10 +214,24 @@ def test_answering(s: Scene) -> None:
     do(answering.plan, text="先买灯", due=day)
     do(answering.promise, what="换灯", due=day)
     do(answering.propose_date, due=day + timedelta(days=2), text="灯没到")
-    do(matters.agree_date, agreed=True, by=s.worker)
+    do(matters.agree_date, agreed=False, by=s.worker)
+    answering.propose_date(number=number, due=day + timedelta(days=2), text="来电话说灯没到", by=s.colleague, now=s.now)
+    s.party("proposer", replace(s.colleague, groups=frozenset()))
+    do(matters.agree_date, agreed=True, allowed="matter.open but not unit or proposer", by=s.worker)
     do(answering.report, text="灯到了")
     do(answering.deliver, commitment=Commitment.objects.get().uuid, text="换了", photos=[photos.Photo(photo())])
     do(answering.reply, text="再坏请告诉我们")
+
+    # A second unit with a promise of its own does not answer for that of the first.
+    shared = open_matter(s)
+    answering.promise(number=shared, what="换灯", due=day, by=unit, now=s.now)
+    with writing(**s.system) as writer:
+        held = take(writer, shared)
+        promising.commit(held, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
+        held.settle()
+    first = {"number": shared, "commitment": Commitment.objects.get(delivered_at=None, what="换灯").uuid}
+    do(answering.propose_date, **first, due=day + timedelta(days=2), text="灯没到")
+    do(answering.deliver, **first, text="换了", photos=[photos.Photo(photo())])
 
     do(answering.explain, number=open_matter(s), text="不归我们管", ground="物业合同")
     do(answering.decline, number=(returned := open_matter(s)), reason="不是我们的灯")
@@ -224,7 +245,7 @@ def test_answering(s: Scene) -> None:
 @who_may(
     {
         judging.note_try: "voice.judge",
-        judging.judge: "voice.judge but not unit or recorder",
+        judging.judge: "voice.judge but not unit or unit's officer or recorder",
         attributing.judged_by_another: "voice.judge and matter.steer or caller and voice.judge but not unit",
         judging.say_again: OWN,
     }
@@ -235,8 +256,13 @@ def test_judging(s: Scene) -> None:
     answering.explain(number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now)
     s.party("recorder", replace(s.worker, groups=frozenset()))
     s.party("caller", callback)
+    s.party("unit's officer", person := s.person("物业经理"))
+    appoint(group=s.world.property, title="经理", person=person, starts_on=date(2024, 1, 1), **s.system)
     do = partial(s.do, by=callback)
     judge = partial(do, judging.judge, heard=True, solved=True, satisfied=5)
+    outsider = {"allowed": "voice.record and people.read but not unit", "by": s.secretary}
+    do(attributing.put_down_to, number=other, person=s.person("赵春兰"), **outsider)
+    do(speakers.recognise, number=other, allowed="voice.record or voice.judge but not unit")
     do(judging.note_try, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
     judge(voice=number, how="phone")
     do(attributing.judged_by_another, number=number)

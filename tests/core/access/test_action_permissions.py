@@ -55,7 +55,7 @@ def test_logins_and_roles(s: Scene) -> None:
     do(slips.give_first_passwords, [unit])
     do(actions.set_password, login, password="桂花开了 long enough 9", by=owner)
     do(actions.link_resident, login, person=s.world.li)
-    do(actions.link_resident, login, person=s.person("外村的人", s.world.yx), allowed=BOTH_PLACES)
+    do(actions.link_resident, login, person=s.person("外村的人", s.world.yx), allowed=f"{BOTH_PLACES} but not owner")
     do(actions.reset_second_factor, login)
     do(actions.end_role, do(actions.grant_role, login, role="worker", place=s.world.gh))
     do(actions.disable_login, login)
@@ -91,7 +91,9 @@ def test_cards_and_standing_in(s: Scene) -> None:
     do(actions.revoke_card, card)
     do(actions.make_unit_link, s.world.property)
     consent = give_consent(person=wang, purpose="contact", wording="可以打电话", **s.system)
-    do(wrong_person.move_consent, consent=consent, person=s.world.li)
+    moved = do(wrong_person.move_consent, consent=consent, person=s.world.li)
+    both = {"allowed": "people.edit and people.edit elsewhere", "by": s.clerk}
+    do(wrong_person.move_consent, consent=moved, person=s.person("外村的人", s.world.yx), **both)
 
     ask(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
     s.wait(days=15)

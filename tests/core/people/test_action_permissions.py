@@ -91,7 +91,7 @@ def test_consents_and_rights(s: Scene) -> None:
     do(actions.end_delegation, delegation=delegation)
 
     ask, kind = partial(do, actions.ask, person=wang, proof="card"), DataRequest.Kind
-    do(actions.give_copy, request=ask(kind=kind.COPY))
+    do(actions.give_copy, request=ask(kind=kind.COPY, proof="known", allowed="people.edit but not herself"))
     do(actions.correct, request=ask(kind=kind.CORRECTION, wrong=actions.Wrong("other", "旧的", "新的")))
     do(actions.refuse, request=ask(kind=kind.ERASURE), reason="还有事没办完")
     do(actions.erase, request=ask(kind=kind.ERASURE), by=s.secretary)
