@@ -27,6 +27,7 @@ UNCHECKED = {reports.report: Open("anybody may say that a facility is not as lis
         facilities.change_facility: EDITOR,
         facilities.read_in: EDITOR,
         facilities.close_facility: EDITOR,
+        facilities.reopen_facility: EDITOR,
         errands.add_errand: EDITOR,
         errands.drop_errand: EDITOR,
         errands.add_picture: EDITOR,
@@ -47,6 +48,7 @@ def test_facilities(s: Scene) -> None:
     do(errands.drop_picture, picture=Picture.objects.get())
     do(reports.looked, facility=facility, right=True)
     do(facilities.close_facility, facility=facility)
+    do(facilities.reopen_facility, facility=facility)
     moved = {"said": replace(said, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
     do(facilities.change_facility, facility=facility, **moved, by=s.clerk)
 

@@ -13,6 +13,7 @@ from mulin.apps.voice.actions import (
     attributing,
     categories,
     clocks,
+    imported,
     intake,
     joining,
     judging,
@@ -102,6 +103,7 @@ def open_matter(s: Scene, speaker: Person | None = None) -> str:
         slips.print_slips: "voice.record",
         intake.answer: OPENER,
         intake.refer: OPENER,
+        imported.close_imported: OPENER,
         mistaken.entered_by_mistake: "voice.record",
         mistaken.retype: "recorder",
         sheets.print_sheets: "voice.record",
@@ -123,6 +125,7 @@ def test_a_voice(s: Scene) -> None:
     do(attributing.put_down_to, number=hear(s), person=s.world.li)
     do(intake.answer, number=hear(s), text="明天就换")
     do(intake.refer, number=hear(s), where="供电所")
+    do(imported.close_imported, voice=record(s).voice, state=Voice.State.ANSWERED, reply="换好了")
     do(whereabouts.hand_to, number=hear(s), community=s.world.yx, text="是银杏里的楼")
     do(mistaken.entered_by_mistake, number=hear(s))
 

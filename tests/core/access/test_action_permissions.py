@@ -7,7 +7,7 @@ from datetime import timedelta
 from functools import partial
 
 from mulin.core.access import actions
-from mulin.core.access.actions import logins, sentences, slips, tasks, wrong_person
+from mulin.core.access.actions import logins, looks, sentences, slips, tasks, wrong_person
 from mulin.core.access.models import ApiKey, Login
 from mulin.core.gate import Viewer
 from mulin.core.people.actions import ask, give_consent
@@ -18,6 +18,7 @@ from tests.actions.scene import Scene, who_may
 STEWARD = "access.manage"
 BOTH_PLACES = "access.manage and access.manage elsewhere"
 UNCHECKED = {
+    looks.record_looks: Open("it only writes down that the caller looked"),
     wrong_person.note_moved: Step(wrong_person.move_consent),
     sentences.keep_sentence: Open("it changes only the caller's own login"),
     sentences.drop_sentence: Open("it changes only the caller's own login"),

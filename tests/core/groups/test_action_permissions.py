@@ -22,6 +22,7 @@ EDITOR = "places.edit"
         actions.give_office: EDITOR,
         actions.take_back_office: EDITOR,
         actions.end_group: EDITOR,
+        mistaken.reopen_group: EDITOR,
         mistaken.remove_groups: EDITOR,
     }
 )
@@ -37,4 +38,5 @@ def test_a_group(s: Scene) -> None:
     do(actions.take_back_office, office=given)
     do(actions.end_office, office=office)
     do(actions.end_group, group=group)
+    do(mistaken.reopen_group, group=group)
     do(mistaken.remove_groups, groups=[group])

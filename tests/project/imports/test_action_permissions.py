@@ -8,7 +8,7 @@ from typing import Any
 from mulin.apps.collective.actions.books import open_books
 from mulin.apps.sharing.actions.setup import open_station
 from mulin.project import messages
-from mulin.project.imports import history, lists, undoing
+from mulin.project.imports import history, lists, undoing, workbooks
 from mulin.project.imports.fields import guess
 from mulin.project.imports.models import Import
 from mulin.project.spreadsheet import read
@@ -19,6 +19,8 @@ from tests.apps.sharing.shelves import facility
 UNCHECKED = {
     history.begin: Open("it only notes that a file was read; `bring_in` checks each row"),
     lists.ask_questions: Open("it writes nothing"),
+    workbooks.find_waiting: Open("it writes nothing"),
+    workbooks.offer_sheets: Open("it writes nothing"),
     messages.run: Open("only the operator's command calls it, and `bring_in` checks each row"),
     undoing.step: Step(undoing.undo),
 }
