@@ -61,7 +61,8 @@ def describe_questions(draft: Draft) -> Iterator[str]:
     for key, one in draft.asked.items():
         question = one.question
         if not _is_open(one):
-            change = "" if one.origin is Origin.GIVEN else f"要改：--answer {shlex.quote(f'{key}=…')}"
+            others = "、".join(value for value, _label in question.choices if value != one.answer)
+            change = "" if one.origin is Origin.GIVEN else f"要改：--answer {shlex.quote(f'{key}=…')}（{others}）"
             yield f"{question.text}{question.evidence} → {one.label}。{ORIGINS[one.origin]}{change}"
         else:
             last = f"上次导入同样列名的表时选的是“{one.label}”。" if one.answer else ""

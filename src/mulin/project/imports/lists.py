@@ -51,7 +51,7 @@ from mulin.project.imports.plan import Plan, Problem, Progress, missing
 from mulin.project.imports.questions import Draft, Step
 from mulin.project.imports.totals import confirm_totals, set_totals_apart
 from mulin.project.imports.units import UnitsImport
-from mulin.project.imports.voices import VoicesImport, ask_about_secrecy, remarks
+from mulin.project.imports.voices import VoicesImport, ask_about_secrecy, read_replies, remarks
 from mulin.project.spreadsheet import LONGEST_CELL, MOST_BYTES, Sheet
 
 
@@ -117,6 +117,7 @@ KINDS = {
             longest=MOST_BYTES,
             remarks=remarks,
             steps=(ask_about_secrecy,),
+            last_steps=(read_replies,),
         ),
         Kind(
             "assets",

@@ -22,8 +22,8 @@ _PRESENT = (
 )
 # A relative before the word is its subject, unless the resident went with them: 随儿子迁出.
 _RELATIVE = (
-    "^(?!.*(?:[随跟和与被同]|本人)).*(?:老伴|配偶|夫|妻|爱人|父|母|爸|妈|儿|女(?!士)|其子|独子|[长次]子|孙|媳|婿|兄|弟|姐|妹|"
-    "爷|奶|公公|婆|房东|租客|原户主|监护人|家属|家人|对象)|[从由自].{2,12}$"
+    "^(?!.*(?:[随跟和与被同]|本人)).*(?:老伴|配偶|夫|妻|爱人|父|母|爸|妈|儿(?!童)|[子之其长次]女|[其独长次]子|孙|媳|婿|兄|弟|"
+    "姐|妹|爷|奶|公公|婆|房东|租客|原户主|监护人|家属|家人)(?!.?家)"
 )
 _BELONGINGS = "低保|五保|社保|医保|保险|补[贴助]|残疾证|驾[照驶]|执照|卡|电话|手机|号码|微信|车|家属|遗属|遗孀|抚恤"
 _GONE = Ending(ENDED, f"{_DEAD}|{_MOVED}", _("导入，记为已经离开（去世或搬走）"), BACK, BACK)
@@ -34,6 +34,7 @@ PEOPLE = Vocabulary(
     (_GONE, replace(_GONE, words=_MISSING, default="", default_elsewhere=KEEP)),
     others_before=_RELATIVE,
     others=_BELONGINGS,
+    other_heads=_BELONGINGS,
 )
 _STOPPED = "退出|退队|离队|除名|终止|停止|取消|解除|结案|不再(?:参加|服务|需要|帮扶|做)|暂停|停用"
 
@@ -46,9 +47,13 @@ def _for_care(label: str | Promise, harmless: str) -> Vocabulary:
 
 HELPERS = _for_care(_("记为不再做帮扶人；没登记过的不登记"), "在[岗队]|活跃|服务中|已注册|[已未待]结对|空闲|可服务")
 HOMES = _for_care(_("记为不再需要帮扶；没登记过的不登记"), "[帮扶服务进行]{2}中|在[保管]|[已未待](?:结对|帮扶|评估)")
+# A membership ends only for a reason that the law names, and moving away is none. So no list ends one.
 STAKES = Vocabulary(
     f"{_PRESENT}|持[有股]|在股|(?:已)?确[认权]|成员|股东|享受",
-    (Ending(ENDED, f"{_DEAD}|{_MOVED}|退[出股社]|丧失|取消|终止|已转[让出]|收回"),),
+    (
+        Ending(ENDED, f"{_DEAD}|退[出股社]|丧失|取消|终止|已转[让出]|收回"),
+        Ending(ENDED, _MOVED, default=KEEP, default_elsewhere=KEEP),
+    ),
     others_before=_RELATIVE,
     others=f"{_BELONGINGS}|继承|受让",
 )
@@ -71,7 +76,7 @@ _OPEN = (
 _CLOSED = (
     "关闭|关门|关停|停业|歇业|停办|倒闭|闭[店馆园]|结业|停止(?:营业|经营|运营)|注销|吊销|撤销|撤[点并]|搬走|搬离|迁出"
 )
-_HOURS = r"周|星期|节|假|午|晚|夜|每|\d[点时:：]|雨|冬|夏"  # 周一闭馆
+_HOURS = r"^(?!.*(?:已|永久)).*(?:周|星期|节|假|午|晚|夜|每|\d[点时:：]|雨|冬|夏)"  # 周一闭馆
 FACILITIES = Vocabulary(
     _OPEN,
     (

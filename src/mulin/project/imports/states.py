@@ -45,12 +45,13 @@ _STATE_HEAD = re.compile(
     "|状况|status|state"
 )
 _REMARK_HEAD = re.compile(
-    r".{0,8}(?:备注|说明|附注|状态|现状|状况|情况|去向|结果)\d?|注|其[他它]|.{0,4}[变异]动.{0,2}|[a-z]{1,2}列"
+    r".*(?:[备附标]注|[变异]动).*|.{0,8}(?:说明|状态|现状|状况|情况|去向|结果|类别|类型|标记|标签)\d?|注|其[他它]|[a-z]{1,2}列"
 )
 _REMARK_HEADS = frozenset({"note", "notes", "remark", "remarks", "comment", "comments"})
 _CLAUSES = re.compile(r"[，,；;。！!\n（）()]")
 _NOT_SO = re.compile(  # before the word: denied, planned or only a condition
-    r"(?:[未没非无]|不(?![幸慎善])).?$|未办理$|如果|如有|若|一旦|否则|有权|(?<![许认])可(?!能)|拟|将|准备|计划|打算|防止|避免"
+    r"(?:[未没非]|不(?![幸慎善久])).?$|(?:未办理|[无将])$|如果|如有|若|一旦|否则|有权|(?<![许认])可(?!能)|拟|即将|将[于要在]|"
+    "准备|计划|打算|防止|避免"
 )
 
 
@@ -88,6 +89,8 @@ class Vocabulary:
         A pattern of the whole cells of a state column that need no question.
     others_before, others
         Patterns that make a remark about something else: before the word (老伴去世), or anywhere near (注销了低保).
+    other_heads
+        A pattern that, like `others_before`, makes a whole column about something else.
     name_field
         The field whose brackets may hold such a word: 孙三（迁出）.
     state_field
@@ -100,6 +103,7 @@ class Vocabulary:
     endings: tuple[Ending, ...]
     others_before: str = "(?!)"
     others: str = "(?!)"
+    other_heads: str = "(?!)"
     name_field: str = "name"
     state_field: str = ""
     exists: str = "在世|健在|在住|在院|在册|在用|在营|在租|营业|正常(?:营业|使用)?|开放|有效|启用|存续"
@@ -142,7 +146,8 @@ class Vocabulary:
         columns = sorted(_find_columns(draft, self), key=lambda column: column.sort)
         groups = list(_find_groups(draft, self, columns))
         answers = [(group, draft.ask(_build_question(draft, self, group))) for group in groups]
-        draft.mark_read(*(group.column.position for group in groups))
+        read = [*(one for one in columns if one.sort < Sort.NAME), *(group.column for group in groups)]
+        draft.mark_read(*(column.position for column in read))
         skipped = {line for group, answer in answers if answer == SKIP for line in group.cells}
         for group, answer in reversed(answers):  # so that the word of a state column is the one that stays
             for line in group.cells:
@@ -192,12 +197,20 @@ def _find_columns(draft: Draft, words: Vocabulary) -> Iterator[Column]:
         if index in fields:
             if sort := {words.name_field: (Sort.NAME,), words.state_field: (Sort.STATE,)}.get(fields[index]):
                 yield Column(index, *sort)
+        elif _is_about_other(key, words):
+            continue
         elif _STATE_HEAD.fullmatch(key):
             yield Column(index, Sort.STATE)
         elif column := _find_column_of_ending(index, key, words):
             yield column
         elif _REMARK_HEAD.fullmatch(key) or key in _REMARK_HEADS:
             yield Column(index, Sort.REMARK)
+
+
+def _is_about_other(key: str, words: Vocabulary) -> bool:
+    """Whether a head names somebody or something else than the row: 配偶状况, 低保状态."""
+    about = re.fullmatch(r"(.+?)(?:状态|现状|状况|情况|类别|类型|是否.+)", key)
+    return about is not None and re.search(f"{words.other_heads}|{words.others_before}", about[1]) is not None
 
 
 def _find_column_of_ending(index: int, key: str, words: Vocabulary) -> Column | None:

@@ -98,6 +98,7 @@ def ask_about_secrecy(draft: Draft) -> None:
         lines = [number for number, text in texts if text and name_key(text) not in _NO_SECRET]
         if not lines:
             continue
+        draft.mark_read(column)
         choices = (
             (SECRET, _("导入，不记姓名、电话和住址；在哪里也不给办事的单位看")),
             (KEEP, _("照常导入：社工看得到是谁，办事的单位看得到在哪里")),
@@ -111,6 +112,18 @@ def ask_about_secrecy(draft: Draft) -> None:
         leave_out(draft, set(lines) if answer == SKIP else set())
 
 
+def read_replies(draft: Draft) -> None:
+    """Pass on what the callers of closed tickets were told."""
+    keys = [head_key(head) for head in draft.sheet.head]
+    column = next((keys.index(name) for name in _REPLIES if name in keys), None)
+    if column is None:
+        return
+    for line in draft.sheet.lines:
+        if draft.row_text(line, ENDED) == Voice.State.ANSWERED:
+            draft.mark_read(column)
+            draft.set_text(line.number, REPLY, line.cells[column].text[:LONGEST_CELL])
+
+
 class VoicesImport:
     """Checks a list of messages, then writes it. What is there already does not come in again."""
 
@@ -122,7 +135,6 @@ class VoicesImport:
         self._alike: dict[tuple[str, ...], list[str]] = {}
         self._whole: Sheet | None = None
         self._rounded: Collection[int] = ()
-        self._replies: dict[int, str] = {}
         self._still_waiting: list[int] = []  # lines that the list calls closed
         self._twenty_four = False
 
@@ -137,7 +149,7 @@ class VoicesImport:
             self.survey(sheet, mapped)
         self._rows, self._seen = [], defaultdict(list)
         self._alike = _counted(self._whole or sheet, sheet, mapped)
-        self._replies, self._still_waiting = _find_replies(sheet), []
+        self._still_waiting = []
         plan = walk(_unrounded(sheet, mapped, self._rounded), VOICES, mapped, self._take, progress)
         if self._still_waiting:
             said = _("%(lines)s以前导入过，这里还在等社区处理。名单不改它们：请在“等社区处理的民声”里答复。")
@@ -188,7 +200,7 @@ class VoicesImport:
         one = replace(one, spotted=bool(row.text("where")), home=row.text("door"))
         one = replace(one, category=filed_under(row.text("category")))
         one = one if one.sure or one.numbered else replace(one, nth=nth)
-        reply = self._replies.get(row.line) or row.text(ENDED_WORDS)
+        reply = row.text(REPLY) or row.text(ENDED_WORDS)
         one = replace(one, closed=row.text(ENDED), reply=reply, secret=bool(row.text(SECRET)))
         if self._is_there(one):
             return "same"
@@ -249,14 +261,6 @@ class VoicesImport:
         if one.closed:
             close_imported(voice=voice, state=one.closed, reply=one.reply, by=self._by, now=self._now)
         return voice
-
-
-def _find_replies(sheet: Sheet) -> dict[int, str]:
-    """What the callers of closed tickets were told, by line."""
-    keys = [head_key(head) for head in sheet.head]
-    column = next((keys.index(name) for name in _REPLIES if name in keys), None)
-    closed = (line for line in sheet.lines if ENDED in sheet.texts.get(line.number, ()))
-    return {} if column is None else {line.number: line.cells[column].text[:LONGEST_CELL] for line in closed}
 
 
 def _like(texts: Mapping[str, str]) -> tuple[str, ...]:
