@@ -12,12 +12,13 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.project.imports.fields import Field, guess, head_key, read_heads
+from mulin.project.imports.fields import NOTHING, Field, guess, head_key, read_heads
 from mulin.project.imports.guessing import Heads
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.imports.whose import FORMER_HOMES, Owner, is_contact
 
 NONE = "none"
+_NO_NAMES = NOTHING | {"不是", "是的", "户主", "非户主", "本人", "健在", "已故", "去世"}
 _CURRENT_HOME = re.compile("^(?:现|常住|实际|居住)")
 _ANY_HOME = re.compile("(?:家庭|详细)?[住地]址")
 _FORMER_HOME = re.compile(f"(?:{FORMER_HOMES})(?:所在)?(?:地|[住地]?址)")
@@ -64,11 +65,17 @@ def _differ(draft: Draft, field: Field, chosen: int, other: int) -> bool:
     return any(text and text not in mine and not (mine and text.startswith(mine)) for mine, text in pairs)
 
 
+def _names_somebody(draft: Draft, column: int) -> bool:
+    """Whether a column such as 配偶 holds names, and not only 有, 无 or nothing."""
+    return any(len(text := line.cells[column].text) > 1 and text not in _NO_NAMES for line in draft.sheet.lines)
+
+
 def _ask_about_subject(draft: Draft, heads: Heads, field: Field) -> None:
     chosen = draft.mapped.get(field.code)
     if chosen is None:
         return
     named = [column for column, role in heads.people.roles.items() if column != chosen and not is_contact(role)]
+    named = [column for column in named if _names_somebody(draft, column)]
     others = [column for column in _find_free(draft, field, named) if _differ(draft, field, chosen, column)]
     if others:
         name, text = draft.sheet.head[chosen], _("一行里写着几个人，每行只登记一位。登记哪一列的人？")
@@ -122,7 +129,7 @@ def _ask_about_owner(draft: Draft, heads: Heads, field: Field) -> None:
             del draft.mapped[field.code]
         unsure = _find_free(draft, field, [column for column, owner in owners.items() if owner is not Owner.OTHER])
         neighbour = heads.people.find_neighbour(unsure[0]) if unsure else None
-        if neighbour is not None and not any(line.cells[neighbour].text for line in draft.sheet.lines):
+        if neighbour is not None and not _names_somebody(draft, neighbour):
             draft.mapped[field.code] = unsure[0]  # nobody else stands in any row
         elif unsure:
             _ask(draft, field, unsure, _build_owner_question(draft, heads, field, unsure[0], owners[unsure[0]]))
