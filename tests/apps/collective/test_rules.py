@@ -110,6 +110,8 @@ def fen(text):
         (lambda head: measures.yearly("1200", head), "第一年租金", 120_000),
         (typed.find_area_unit, "面积（万平方米）", "万平方米"),
         (typed.find_area_unit, "1.2万平方米", "平方米"),
+        (lambda head: measures.yearly("1.8", head), "年租金（万元）", 1_800_000),
+        *((measures.rise, text, (250, 3)) for text in ("三年一涨2.5%", "2.5%/3年", "每隔三年上浮百分之二点五")),
         (measures.rise, "5% every 3 years", (500, 3)),
         (measures.stake, "7.5股", 750),
         *((lambda text: collective_words.kind(text, ""), *one) for one in KINDS.items()),
@@ -129,7 +131,7 @@ def test_what_is_clear_is_read(read, text, meant):
     [
         *((measures.area, text) for text in ("3.5", "两三亩", "3-5亩", "12,5亩", "1 200平方米")),
         *((fen, text) for text in ("1.200", "-5", "1234,56", "1e5")),
-        (measures.rise, "0.05"),
+        *((measures.rise, text) for text in ("0.05", "每隔一年5%", "每两三年5%", "第三年起3%", "每年3%-5%", "每月1%")),
         (measures.stake, "0"),
         *((collective_words.found, text) for text in ("非公开招标", "未通过平台")),
         (lambda text: measures.yearly(text, "租金"), "1500"),

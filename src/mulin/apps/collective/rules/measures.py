@@ -19,8 +19,8 @@ MOST_RISE = 100 * 100
 _NO_RISE = {"", "0", "无", "否", "不递增", "无递增", "不涨", "不变", "none"}
 _ROUGHLY = re.compile("(?<!点)[一二两三四五六七八九]{2}")  # 每两三年
 _RISES = "(?:递增|上涨|上浮|上调|增加|增长|涨|增)"
-_RISE = re.compile(
-    rf"(?P<before>(?:每隔(?=\d)|每|逐)?(?P<years>[1-9]\d?)?年)?(?:1?{_RISES}(?:1次,?)?|按)?"
+_RISE = re.compile(  # 每隔一年 is every year to some and every other year to others
+    rf"(?P<before>(?:每隔(?=\d)(?!1年)|每|逐)?(?P<years>[1-9]\d?)?年)?(?:1?{_RISES}(?:1次,?)?|按)?"
     rf"(?P<percent>百分之[\d.点]+|[\d.]+%){_RISES}?"
     r"(?P<behind>(?:/|每|every)(?P<every>[1-9]\d?)?(?:年|years?))?"
 )
@@ -31,10 +31,15 @@ def area(text: str) -> int:
     return typed.read_area(text).hundredths
 
 
-def yearly(text: str, head: str, unit: str = "元") -> int:
+def fen(text: str, head: str = "") -> int:
+    """A sum that may be nought; a bare figure is in the unit that the head of its column names, else in yuan."""
+    return typed.read_sum(text, next((f"{sign}元" for sign in "亿万千" if sign in head), "元")).hundredths
+
+
+def yearly(text: str, head: str, unit: str | None = None) -> int:
     """A year's rent from a cell, or the head of its column, that says for how long the sum is.
 
-    A bare figure is in `unit`.
+    A bare figure is in `unit`; without one, in the unit that the head names.
 
     >>> yearly("1500元/月", "租金"), yearly("1.8", "年租金", "万元")
     (1800000, 1800000)
@@ -47,7 +52,7 @@ def yearly(text: str, head: str, unit: str = "元") -> int:
     if len(periods) != 1 or _SEVERAL.search(typed.arabic(where)):
         said = _("“%(text)s”是一年的还是一个月的？请把这一列叫作“年租金”，或者写成 1500元/月。")
         raise typed.refuse(said, text)
-    return typed.read_sum(figure, unit).hundredths * periods.pop()
+    return (fen(figure, head) if unit is None else typed.read_sum(figure, unit).hundredths) * periods.pop()
 
 
 @lru_cache(maxsize=64)
