@@ -15,10 +15,8 @@ BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
 @pytest.mark.parametrize(
     ("written", "came", "went"),
     [
-        *(
-            (text, "19:05", "")
-            for text in ("7点5分", "七点零五", "19时05分", "19.05", "1905", "7:05 PM", "2026.11.3 19:05")
-        ),
+        *((text, "19:05", "") for text in ("7点5分", "七点零五", "19时05分", "19.05", "7:05 PM", "2026.11.3 19:05")),
+        ("1845", "18:45", ""),
         ("六点三刻到", "18:45", ""),
         ("晚七点半", "19:30", ""),
         ("8点一刻早退", "", "20:15"),
@@ -41,7 +39,7 @@ def test_a_door_or_a_name_is_not_taken_for_a_time(written: str, who: str, door: 
     assert (line.who, line.door, line.came) == (who, door, None)
 
 
-@pytest.mark.parametrize("written", ["19:65", "19:05 19:30 20:15", "7点70", "很晚" * 200])
+@pytest.mark.parametrize("written", ["19:65", "19:05 19:30 20:15", "7点70", "1944", "19h20", "5-703", "很晚" * 200])
 def test_a_line_with_a_time_that_cannot_be_read_names_nobody(written: str) -> None:
     [line] = read(f"李志强 5-702 {written}")
     assert not line.is_one_name

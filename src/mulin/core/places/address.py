@@ -20,7 +20,7 @@ _LOOSE = re.compile(rf"(?<=\d)[ .·•‧∙⋅・᛫◦●~/]+(?=\d)|(?<=[{_SPO
 _BESIDE = re.compile(r"[()\[\]【】,、;]")
 _TWO_NUMBERS = re.compile(rf"[\d{_SPOKEN}][ .·]*[()\[\]【】,、;][ .·()\[\]【】,、;]*[\d{_SPOKEN}]")
 _NO_COMPOUND = re.compile(  # what stands before the building is itself a door, or the first of several
-    rf"[\d{_SPOKEN}](?:[幢栋棟室]|号楼|单元|[组队社][\d{_SPOKEN}]+(?:号|$)|号?[和与及或至到附之、/+&]$)"
+    rf"[\d{_SPOKEN}](?:[幢栋棟室#]|号楼|单元|[组队社][\d{_SPOKEN}]+(?:号|$)|号?[和与及或至到附之、/+&]$)"
 )
 _ROUGHLY = re.compile("[一二两三四五六七八九]{2}")  # 一二号 are two doors
 _WORDS = (  # as the English pages say it, without blanks
@@ -36,7 +36,7 @@ _DOOR = re.compile(
     rf"(?:第?(?P<unit>{_NUMBER})(?P<mark>单元?-?|门|梯|[-~]))?"
     rf"第?(?P<door>{_NUMBER})(?:室|号|户|房间?)?"
 )
-_WHOLE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?:{_BUILDING})?")
+_WHOLE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?P<what>{_BUILDING})?")
 _FLOOR = re.compile(
     rf"(?:(?<=[幢栋棟座元])|(?<=号楼))(?P<dash>-)?第?(?P<floor>{_NUMBER})[楼层](?:-?(?P<door>{_NUMBER})|$)"
 )
@@ -100,14 +100,24 @@ def parse(text: str) -> Address | None:
     if found is None or _NO_COMPOUND.search(found["compound"]):
         return None
     parts = {name: part or "" for name, part in found.groupdict().items()}
-    if parts.get("what") == "号" and written.endswith("号") and not parts["unit"]:
-        return None  # 1号、2号
+    if _leaves_a_number_over(written, parts):
+        return None
     building, unit, door = (parts.get(name, "") for name in ("building", "unit", "door"))
     if not all(number(part).isascii() and not _ROUGHLY.fullmatch(part) for part in (building, unit, door)):
         return None
     read = Address(number(building), door and number(door), unit and number(unit), parts["compound"].removesuffix("第"))
     printed = "building" in text.lower()  # the English pages join whatever numbers are registered with dashes
     return _with_unit(read, parts["mark"], parts["what"]) if unit and not printed else read
+
+
+def _leaves_a_number_over(written: str, parts: dict[str, str]) -> bool:
+    """Whether what was taken for the building is rather a door: in 1号、2号, 3组12号-1 and 3弄5号."""
+    if parts["what"] not in {"", "号"}:
+        return False
+    if not parts.get("door"):
+        return re.search(rf"\d|[{_SPOKEN}][组队社]", parts["compound"]) is not None
+    two_doors = written.endswith("号") and not parts["unit"]
+    return bool(parts["what"]) and (two_doors or parts["compound"].endswith(_IN_VILLAGE))
 
 
 def _spelled(text: str) -> str:

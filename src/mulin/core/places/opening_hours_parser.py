@@ -51,7 +51,8 @@ _TOKEN = re.compile(
     r"|(?P<next>次日|第二天|next day)"
     r"|(?P<but>除了?)"
     r"|(?P<time>\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点|时)?(?: ?[ap]m)"
-    r"|\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点钟?|时)(?!\d)|\d{1,2}(?=\s*(?:[-–—~到至,;()周]|星期|礼拜|$))"
+    r"|\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点钟?|时)(?!\d)"
+    r"|\d{1,2}(?=\s*(?:[-–—~到至,;()周]|星期|礼拜|[上下]午|晚上|$))"
     r"|(?:[01]\d|2[0-4])[0-5]\d(?!\d))"
     r"|(?P<day>(?:每?周|星期|礼拜)(?:[一二三四五六日天]|[1-7](?![\d:点时.]))|[一二三四五六日天]|"
     r"(?:mon?|tue?|wed?|thu?|fri?|sat?|sun?|(?:mon|tues|wednes|thurs|fri|satur|sun)day)(?![a-z]))"
@@ -284,7 +285,7 @@ class _Reader:
             return minute
         if minute > start:
             raise _Wrong  # longer than a day
-        if not told and not read.certain and (self.start_has_half or start < 18 * 60 or minute + NOON > start):
+        if not told and not read.certain and (self.start_has_half or minute + NOON > start):
             raise _TwoWays  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
         if not told and may_end_in_afternoon((start, minute + DAY)):
             raise _TwoWays

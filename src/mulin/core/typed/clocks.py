@@ -30,7 +30,7 @@ _FORMS = tuple(
     re.compile(rf"(?P<half>{HALF})?{form}(?P<after>am|pm)?")
     for form in (
         r"(?P<hour>\d{1,2})[:.;h](?P<minute>\d\d)(?:[:.](?P<second>\d\d)(?:\.(?P<part>\d{1,6})\d*)?|分)?",
-        r"(?P<hour>\d{1,2})(?P<spoken>[点时])(?:(?P<minute>半|[13]刻|\d{1,2})(?:分(?:(?P<second>\d\d?)秒)?)?)?[钟整]?",
+        r"(?P<hour>\d{1,2})(?P<spoken>[点时])(?:(?P<minute>半|[13]刻|\d\d|\d(?=分))(?:分(?:(?P<second>\d\d?)秒)?)?)?[钟整]?",
         r"差(?P<short>1刻|\d{1,2}(?=分))分?(?P<hour>\d{1,2})(?P<spoken>点)",
         r"(?P<hour>\d{1,2})(?P<spoken>点)差(?P<short>1刻|\d{1,2}(?=分))分?",
         r"(?P<hour>\d\d)(?P<minute>\d\d)(?P<second>\d\d)?",

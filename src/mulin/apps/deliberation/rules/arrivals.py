@@ -20,7 +20,8 @@ _TIME = re.compile(  # finds what may be a time, and the words about it; `typed`
     rf"(?P<leaves>(?<!\S)(?:{_GONE}):?(?=\S))?(?P<clock>(?:{typed.HALF})?"
     r"(?:(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"
     rf"|(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_SPOKEN})[点时](?:半|[13一三]刻|(?:\d{{1,2}}|{_SPOKEN})分?|钟|整)?"
-    r"|(?<=\d{3} )(?:\d{1,2}\.|[012]\d)\d\d(?![-/幢栋室号]))"  # 18.55 and 1855, only behind a whole door
+    # 18.55 and 1855 only behind a whole door; 1944 and 2005 may be years of birth
+    r"|(?:(?<=\d{3} )|(?<=[号室] ))(?:\d{1,2}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号]))"
     rf"(?: ?[ap]m)?)(?!\d) ?(?:(?P<left>{_GONE})(?!:?\d)|签到|[来到至])?[-–—~～ ]*",
     re.IGNORECASE,
 )
@@ -70,7 +71,10 @@ def _take_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
 
 
 def _is_readable(door: str, times: list[tuple[time, bool]]) -> bool:
-    """Whether all of a line was understood: no time is left over, neither beside the others nor in the door."""
+    """Whether all of a line was understood: no time is left over, and nothing stands behind a whole door."""
+    first = address.parse(door.partition(" ")[0])
+    if first and first.door and address.parse(door) is None:
+        return False
     return len(times) <= 2 and not re.search(r"[:点时]\d|\d[:点时]", door)
 
 
