@@ -9,6 +9,7 @@ import pytest
 from mulin.apps.culture.rules.recordings import Broken, Tracks, blank_metadata, byte_range, container, tracks
 
 NO_TRACKS = Tracks(frozenset(), frozenset())
+HUGE = (1).to_bytes(4) + b"moov" + (2**56 + 16).to_bytes(8)
 
 
 def box(name: bytes, *inner: bytes) -> bytes:
@@ -60,8 +61,8 @@ def test_an_empty_index_spare_bytes_and_seven_levels_are_whole() -> None:
 
 @pytest.mark.parametrize(
     "data",
-    [b"", box(b"mdat"), box(b"moov", bytes(8))[:-1], (7).to_bytes(4) + b"moov", nested(8)],
-    ids=["empty", "no index", "cut off", "smaller than its head", "eight levels"],
+    [b"", box(b"mdat"), box(b"moov", bytes(8))[:-1], (7).to_bytes(4) + b"moov", nested(8), HUGE],
+    ids=["empty", "no index", "cut off", "smaller than its head", "eight levels", "beyond the end"],
 )
 def test_boxes_that_do_not_add_up_are_broken(data: bytes) -> None:
     with pytest.raises(Broken):
@@ -74,6 +75,12 @@ def test_metadata_is_overwritten_and_nothing_else_moves() -> None:
     blank_metadata(file)
     blank = box(b"free", bytes(long)) + box(b"moov", box(b"free", bytes(4))) + wide_box(b"free", bytes(2)) + film
     assert (file.getvalue() == blank) is True  # a failure shall not print two megabytes
+
+
+def test_metadata_that_runs_to_the_end_keeps_its_length() -> None:
+    file = BytesIO(bytes(4) + b"udtahere")
+    blank_metadata(file)
+    assert file.getvalue() == bytes(4) + b"free" + bytes(4)
 
 
 def test_a_range_includes_its_last_byte_and_ends_with_the_file() -> None:
