@@ -1,8 +1,9 @@
 """Keep what the code of an earlier commit writes, for tests/promises: a small invented street on both databases.
 
-    python tools/record_installation.py COMMIT --communities GH XZ --backups
+    python tools/record_installation.py COMMIT --communities GH ZW HT --residents 2800 --backups
 
-With --backups there is a set for each database, and a later keys file from after one survey answer was erased.
+These communities and so many residents give every app some rows. With --backups there is a set for each database,
+and a later keys file from after one survey answer was erased.
 An archive is made once and never again: it stands for the installations of its day.
 """
 
@@ -27,7 +28,7 @@ from mulin.core.records import attachments
 from mulin.project.demo import build
 attachments.EDGE = 32  # photos would be half of the archive
 call_command("migrate", verbosity=0)
-build.fill(build.Options(datetime.date(2026, 12, 1), residents=100, communities=sys.argv[1:]))
+build.fill(build.Options(datetime.date(2026, 12, 1), residents=int(sys.argv[1]), communities=sys.argv[2:]))
 """
 BACK_UP = """
 import datetime, pathlib, shutil, sys
@@ -48,7 +49,7 @@ def record(args: argparse.Namespace, work: Path, url: str) -> None:
 
     run("git", "-C", ROOT, "archive", "--output", work / "code.tar", args.commit, "src")
     run("tar", "xf", "code.tar")
-    run(sys.executable, "-c", SETUP + BUILD, *args.communities)
+    run(sys.executable, "-c", SETUP + BUILD, args.residents, *args.communities)
     run(sys.executable, "-m", "mulin", "move", "--to", url)
     out = work / "out"
     shutil.copytree(work / "home", out / "home")
@@ -62,6 +63,7 @@ def record(args: argparse.Namespace, work: Path, url: str) -> None:
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("commit")
 parser.add_argument("--communities", nargs="+", default=["HB"])
+parser.add_argument("--residents", type=int, default=100)
 parser.add_argument("--backups", action="store_true")
 with tempfile.TemporaryDirectory() as folder, cluster() as address:
     record(parser.parse_args(), Path(folder), address)

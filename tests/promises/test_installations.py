@@ -24,10 +24,11 @@ from mulin.core.labels import model_of, stored_label
 from mulin.project.backup import keys_file, opening, restoring
 from tests.cluster import binaries, empty_database
 from tests.project.homes import Home, new_home
+from tests.promises.surface import released
 from tests.trust.servers import server
 
 ARCHIVES = Path(__file__).with_name("installations")
-FIRST, RELEASE = "8ddc5fb", "075de2e"
+FIRST, RELEASE, FORMAT_2 = "8ddc5fb", "075de2e", "6feeeaf0"
 KEPT = (
     "SELECT seq, hash FROM records_entry",
     "SELECT id, text FROM records_sealed",
@@ -36,6 +37,7 @@ KEPT = (
     "SELECT number, title FROM records_thread",
     "SELECT number, hash FROM timebank_row",
 )
+OF_LATER_APPS = ("election_election", "collective_contract", "culture_activity", "sharing_loan")
 COLUMNS = "SELECT m.name, c.* FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'"
 MIGRATE_TO = """
 from django.db import connection
@@ -81,7 +83,7 @@ def upgrade(home: Home, step: str = "migrate") -> None:
         home.succeeds(*command.split())
     assert before <= rows(home, *KEPT)
     after = counts(home)
-    assert after["django_migrations"] > sizes["django_migrations"]
+    assert after["django_migrations"] >= len(released("migrations"))
     assert [table for table in sizes.keys() & after.keys() if after[table] < sizes[table]] == []
 
 
@@ -123,6 +125,23 @@ def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today
         restores_with_keys_of_today(upgraded, FIRST, Home(tmp_path / "restored", url))
 
 
+def test_a_database_of_format_2_upgrades_and_verifies(tmp_path: Path) -> None:
+    with recorded(FORMAT_2, tmp_path) as home:
+        upgrade(home)
+        assert [table for table in OF_LATER_APPS if not counts(home)[table]] == []
+
+
+def test_a_backup_of_format_2_restores_and_verifies(tmp_path: Path) -> None:
+    """Its later keys file was written after one survey answer was erased."""
+    answers, as_recorded = "SELECT id FROM voice_surveyanswer", unpack(FORMAT_2, tmp_path)
+    with new_home(tmp_path / "restored") as home:
+        backups = tmp_path / ("backups-postgresql" if home.url else "backups-sqlite")
+        assert "!" not in home.succeeds("restore", str(backups))
+        home.succeeds("verify")
+        assert rows(as_recorded, *KEPT) <= rows(home, *KEPT)
+        assert len(rows(as_recorded, answers) - rows(home, answers)) == 1
+
+
 @pytest.mark.once
 def test_the_earlier_migrations_still_make_the_tables_of_the_oldest_database(tmp_path: Path) -> None:
     old, new = unpack(FIRST, tmp_path), Home(tmp_path / "new")
@@ -133,7 +152,7 @@ def test_the_earlier_migrations_still_make_the_tables_of_the_oldest_database(tmp
 
 
 @pytest.mark.once
-@pytest.mark.parametrize("commit", [FIRST, RELEASE])
+@pytest.mark.parametrize("commit", [FIRST, RELEASE, FORMAT_2])
 def test_an_old_set_opens_and_its_keys_name_models_of_today(commit: str, tmp_path: Path) -> None:
     """Rows of a model that a restore looks for under another name would not be erased again."""
     unpack(commit, tmp_path)
