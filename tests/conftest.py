@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from itertools import count
 from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import pytest
 from pytest_django.plugin import DjangoDbBlocker
@@ -111,6 +111,13 @@ def _files_in_a_folder_of_their_own(settings: object, _folders: Iterator[Path]) 
     folder = next(_folders)
     folder.mkdir()
     settings.MEDIA_ROOT = folder  # type: ignore[attr-defined]
+
+
+@pytest.fixture(autouse=True)
+def _quick_passwords(request: pytest.FixtureRequest, settings: Any) -> None:
+    """Quick tests hash passwords and PINs with little work. Full ones may share them with a real server."""
+    if not request.node.get_closest_marker("full"):
+        settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
 
 
 @pytest.fixture

@@ -31,6 +31,7 @@ FULL_PATHS = (
     "tests/project/test_migrating.py",
     "tests/project/test_move.py",
     "tests/project/test_package.py",
+    "tests/project/test_ready.py",
     "tests/project/test_restore.py",
     "tests/project/test_two_schemas.py",
     "tests/trust/test_migrations_over_rows.py",

@@ -21,8 +21,7 @@ from tests.world import build
 
 
 @pytest.fixture
-def world(db, settings):
-    settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2"]
+def world(db):
     return build()
 
 

@@ -1,7 +1,5 @@
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
 from django.core.cache import cache
 
@@ -9,7 +7,6 @@ from tests.apps.sharing import shelves
 
 
 @pytest.fixture
-def town(db: None, settings: Any) -> shelves.Town:
-    settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2"]
+def town(db: None) -> shelves.Town:
     cache.clear()
     return shelves.town()

@@ -25,8 +25,7 @@ HEAD = "姓名,职务,所属社区,用户名,单位\n"
 
 
 @pytest.fixture
-def world(settings):
-    settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2"]
+def world():
     return build()
 
 
