@@ -15,6 +15,7 @@ from mulin.apps.election.models import Sheet
 from mulin.apps.election.paper import notices, voting
 from mulin.apps.election.paper.frame import Frame
 from mulin.apps.election.views.paper import PRIVATE, PUBLIC
+from mulin.core.access.models import Look
 from mulin.core.records import fragment_cache
 from mulin.engines import typeset
 from tests.apps.election.polls import CREW, FOUR_WIN, Poll
@@ -172,6 +173,17 @@ def test_every_paper_can_be_made_and_only_private_ones_name_voters(counting_town
         made = {name: repr(make(frame)) for name, (_kind, make) in (PUBLIC | PRIVATE).items()}
     assert [name for name, text in made.items() if "选民00" in text] == ["list", "proxies", "signing"]
     assert Client().get(reverse("election:notice", args=[counting_town.number, "list"])).status_code == 404
+
+
+@pytest.mark.usefixtures("_unset_paper")
+def test_printing_a_list_of_voters_is_logged_for_those_on_it(counting_town, world):
+    keeper = signed_in("office-1", "office", world.street)
+    people = dict(counting_town.file.row.voters.values_list("uuid", "person__uuid"))
+    everybody, by_proxy = set(people.values()), {people[line] for line in counting_town.lines[:2]}
+    for name, named in (("list", everybody), ("signing", everybody), ("proxies", by_proxy), ("forms", set())):
+        earlier = list(Look.objects.values_list("pk", flat=True))
+        assert keeper.get(reverse("election:paper", args=[counting_town.number, name])).status_code == 200
+        assert set(Look.objects.exclude(pk__in=earlier).values_list("subject", flat=True)) == named, name
 
 
 @pytest.mark.once
