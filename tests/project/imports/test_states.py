@@ -14,8 +14,8 @@ pytestmark = pytest.mark.django_db  # a list of assets is compared with the stor
 
 def ask_column(kind, head, *cells, answers=None):
     first = FIRST.get(kind, "姓名" if kind in PEOPLE else "名称")
-    rows = "".join(f'某{number},桂花新村,"{cell}"\n' for number, cell in enumerate(cells))
-    return ask(kind, f"{first},社区,{head}\n{rows}", answers)
+    rows = "".join(f'某{number},1,"{cell}"\n' for number, cell in enumerate(cells))
+    return ask(kind, f"{first},股数,{head}\n{rows}", answers)
 
 
 def test_every_kind_has_its_words():
