@@ -2,6 +2,7 @@
 
 from mulin.apps.election import policies
 from mulin.apps.election.models import Box, Candidate, Custody, Election, Objection, Seat, Table, Voter
+from mulin.core.people.models import Person
 from tests.access.tables import access_table
 from tests.access.town import TODAY, YESTERDAY
 
@@ -86,14 +87,18 @@ def test_election_and_candidate(town):
     Election,
     """
     visible: run
-        any     secretary office
+        she stands                      office
+        somebody of her building does   secretary office
     """,
 )
 def test_people_without_a_door_do_not_live_together(town):
     her = town.people["secretary"]
     her.place = town.building
     her.save()
-    return {"somebody of her building stands": stand(town, person=town.make(type(her), place=town.building), name="x")}
+    return {
+        "she stands": stand(town, person=her, name="her name at home"),
+        "somebody of her building does": stand(town, person=town.make(Person, place=town.building), name="somebody"),
+    }
 
 
 @access_table(

@@ -84,16 +84,21 @@ def test_card(town):
     Look,
     """
     visible: list | may: read
-        at the resident     resident steward
+        at the resident         resident steward
+        at the worker's login   worker steward
     query: looks_at
-        at the resident     resident
+        at the resident         resident
+        at the worker's login   worker
     may: change
-        at the resident     NOBODY
+        any                     NOBODY
     """,
     looks_at=queries.looks_at,
 )
 def test_look(town):
-    return {"at the resident": town.make(Look, subject=town.resident.uuid, viewer=town.ref("worker"))}
+    return {
+        "at the resident": town.make(Look, subject=town.resident.uuid, viewer=town.ref("worker")),
+        "at the worker's login": town.make(Look, subject=town.logins["worker"].uuid, viewer=town.ref("office")),
+    }
 
 
 @access_table(
