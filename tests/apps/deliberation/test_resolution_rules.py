@@ -56,6 +56,11 @@ def test_it_comes_into_force_on_the_day_the_posting_is_over():
             step(state, "resolution_in_force", at)
 
 
+def test_it_comes_into_force_only_once():
+    with pytest.raises(Refusal, match="先张贴公示"):
+        step(step(posted(), "resolution_in_force", "12-09T10:00"), "resolution_in_force", "12-10T10:00")
+
+
 def test_every_objection_is_answered_before_it_comes_into_force():
     state = posted()
     for order in (1, 2):

@@ -79,3 +79,10 @@ def test_lateness_is_told_from_the_end_one_step_at_a_time():
         with pytest.raises(Refusal, match="晚"):
             step(state, "late_told", at, step=number)
     assert pause(told, 20, "11T12:00").told == 0
+
+
+def test_the_clock_of_a_matter_that_waits_for_a_meeting_is_not_paused():
+    explained = step(promised(6), "explained", window_ends=march("11T00:00"))
+    waiting = step(explained, "reopened", level=3, holder="街道", due=march("30T00:00"))
+    with pytest.raises(Refusal, match="没有在走的时限"):
+        pause(waiting, 20)

@@ -113,3 +113,14 @@ def test_a_reopened_matter_has_a_new_clock_and_all_its_days_of_pause_again():
     again = step(deliver(state, "6"), "reopened", "08T09:00", level=1, holder="居委会", due=march("16T00:00"))
     assert (state.paused_days, again.paused_days, again.round) == (3, 0, 2)
     assert (again.clock_start, again.due, again.window_ends) == (march("08T09:00"), march("16T00:00"), None)
+
+
+def test_no_later_day_is_asked_for_once_it_is_explained_that_it_cannot_be_done():
+    explained = step(promised(6), "explained", window_ends=march("11T00:00"))
+    with pytest.raises(Refusal, match="没有日子可改"):
+        step(explained, "date_proposed", id="6", due="2026-03-20")
+
+
+def test_who_promised_stays_an_owner_after_her_promise_is_released():
+    state = step(promised(6), "released", id="6", due=march("30T00:00"))
+    assert (state.promises, state.released, state.owners) == ((), {"6"}, {"物业"})

@@ -69,3 +69,20 @@ def test_guests_and_people_who_are_not_listed_do_not_count():
 def test_a_meeting_that_never_had_enough_lost_it_when_it_began():
     assert lost_at(COUNCIL, meeting(3), minutes(20)) == START
     assert "还没有写应到多少人" in lost_words(COUNCIL, meeting(3, 0), minutes(20))
+
+
+def test_too_few_are_counted_from_the_opening_or_before_it_from_the_hour_called():
+    assert lost_at(COUNCIL, meeting(3, opened_at=minutes(10)), minutes(20)) == minutes(10)
+    assert lost_at(COUNCIL, meeting(3, opened_at=None), minutes(20)) == START
+
+
+def test_only_somebody_who_signs_in_by_her_office_counts_by_her_line_on_the_list():
+    there = {"head": Seat("guest", "office", START, listed="r1"), "other": Seat("guest", "", START, listed="r2")}
+    held = meeting(0, seats=there, roll={"r1": Listed("member"), "r2": Listed("member")})
+    assert voters(replace(COUNCIL, edition=1), held, START) == ("head",)
+    assert voters(COUNCIL, held, START) == ()  # meetings of the first edition are counted as they were
+
+
+def test_without_a_quorum_any_number_is_enough():
+    count = quorum_at(replace(COUNCIL, quorum=None), meeting(1), START)
+    assert (count.ok, count.needed, count.words()) == (True, 0, "在场 1")

@@ -8,7 +8,7 @@ import pytest
 from mulin.core.meetings import projection
 from mulin.core.meetings.actions import reckoning
 from mulin.core.meetings.queries.preparing import earliest
-from mulin.core.meetings.rules import Broken, Item, Notice, Phase, Seat, days_short, notice_words, step, why
+from mulin.core.meetings.rules import Broken, Item, Listed, Notice, Phase, Seat, days_short, notice_words, step, why
 from mulin.core.meetings.rules.asking import in_session
 from mulin.core.records.writing import Line
 from mulin.core.refusals import Refusal
@@ -241,6 +241,25 @@ def test_nobody_of_a_broken_sitting_counts_in_the_next():
         do(again, "signed_out", minutes(60), seat="s0", left_at=minutes(40))
 
 
+def test_a_sitting_that_breaks_off_began_at_its_opening_or_else_at_the_hour_called():
+    late, unopened = meeting(13, opened_at=minutes(10)), meeting(13, phase=Phase.NOTICED, opened_at=None)
+    assert [break_off(state, minutes(30), 13).broken[0].begun_at for state in (late, unopened)] == [minutes(10), START]
+
+
+def test_a_line_of_the_list_is_one_seat_in_each_sitting():
+    state = meeting(0, roll={"r1": Listed("member"), "r2": Listed("member")})
+    state = sign_in(sign_in(state, START, seat="a", listed="r1"), START, seat="b", listed="r2")
+    for line, words in (("r1", "已经签到了"), ("r3", "没有这一位")):
+        with pytest.raises(Refusal, match=words):
+            sign_in(state, START, listed=line)
+    assert sign_in(replace(state, sitting=2), START, listed="r1").attendees == {"new"}
+
+
+def test_no_notice_is_hung_once_the_meeting_is_open():
+    with pytest.raises(Refusal, match="还没有定开会的时间"):
+        post(meeting(), wall("11-20T10:00"))
+
+
 def test_one_person_stands_for_as_many_as_the_procedure_allows():
     state = meeting(procedure=replace(COUNCIL, proxies=3))
     for name, holder in (("a", "s1"), ("b", "s0"), ("c", "s0"), ("d", "s0")):
@@ -249,6 +268,7 @@ def test_one_person_stands_for_as_many_as_the_procedure_allows():
         (state, "s0", "最多代 3 位"),
         (state, "a", "要自己在场"),
         (meeting(), "s0", "不能请人代"),
+        (meeting(procedure=None), "s0", "不能请人代"),
     ):
         with pytest.raises(Refusal, match=words):
             sign_in(held, START, proxy=holder)

@@ -128,3 +128,28 @@ def test_a_verb_belongs_to_one_app_and_never_to_two(monkeypatch):
     for verbs, app in ((["sung"], "band"), (["called"], "choir")):
         with pytest.raises(ValueError, match="is taken by"):
             claim(verbs, app)
+
+
+def test_an_empty_list_of_a_hearing_is_not_also_short_of_affected_people():
+    assert codes(why(HEARING, NOTICED, "notice", START - timedelta(days=15))) == ["representatives"]
+
+
+def test_a_meeting_that_is_over_is_not_closed_again_and_a_talk_posts_no_resolution():
+    over = meeting(phase=Phase.HELD)
+    assert codes(why(COUNCIL, over, "close", minutes(60))) == ["phase"]
+    assert codes(why(replace(COUNCIL, majority=None), over, "post_resolution", minutes(60))) == ["no_votes"]
+
+
+@pytest.mark.parametrize(
+    ("powers", "act", "allowed"),
+    [
+        ("all", "resolve", True),
+        ("delegated", "resolve", False),
+        ("advises", "vote", True),
+        ("advises", "resolve", False),
+    ],
+)
+def test_only_the_assembly_decides_a_village_charter_but_the_party_may_vote_on_it(powers, act, allowed):
+    item = Item("章程", subject="charter", party_on=date(2026, 11, 1), mandate_until=date(2027, 1, 1))
+    findings = why(replace(COUNCIL, powers=powers, held_in="village"), meeting(items={1: item}), act, START, 1)
+    assert codes(findings) == ([] if allowed else ["powers"])
