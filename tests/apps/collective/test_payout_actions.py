@@ -108,3 +108,14 @@ def test_a_payment_written_by_mistake_returns_to_the_account_each_time(funded):
         assert balance(funded) == 300_00
         payouts.withdraw(payout=row, why="还没有发", **at("2026-04-21"))
         assert (row.state, row.portions.get().fen, balance(funded)) == ("decided", 700_00, 1000_00)
+
+
+def test_a_form_sent_twice_plans_and_pays_once(funded):
+    for _press in range(2):
+        row = payouts.plan(
+            books=funded.books, title="分配", fen=400_00, pay_on=iso("2026-03-01"), key="a", **at("2026-03-01")
+        )
+    decide(row)
+    for _press in range(2):
+        payouts.pay(payout=row, on=iso("2026-04-16"), key="b", **at("2026-04-16"))
+    assert (funded.books.payouts.count(), balance(funded)) == (1, 600_00)
