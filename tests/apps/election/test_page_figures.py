@@ -10,10 +10,12 @@ from django.urls import reverse
 
 from mulin.apps.election.actions import boxes, results
 from mulin.apps.election.forms.day import PrintForm
+from mulin.apps.election.forms.opening import AnnounceForm
 from mulin.apps.election.forms.people import ProxyForm
 from mulin.apps.election.paper import notices, voting
 from mulin.apps.election.paper.frame import Frame
 from mulin.core.gate import SYSTEM
+from mulin.engines.tally import Reading
 from tests.apps.election.polls import Poll
 from tests.apps.election.states import DAY, iso, moment, opened
 
@@ -79,3 +81,10 @@ def test_the_published_figures_of_a_vote(world):
         "任期 5 年。还有 1 个名额没有选出。",
     ):
         assert words in sheet
+
+
+@pytest.mark.parametrize(("returned", "asked"), [(10, True), (11, False)])
+def test_a_name_written_in_on_a_tenth_of_the_ballots_is_asked_about(world, returned, asked):
+    papers = ["o-ooo--"] * (returned - 1) + [Reading("o-ooo--", (("member", "赵九"),))]
+    poll = Poll(world.committee).representatives(11, 11).seven().print().open(returned).count(papers)
+    assert ("women" in AnnounceForm(file=poll.file, viewer=SYSTEM).fields) is asked
