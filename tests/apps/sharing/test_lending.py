@@ -178,6 +178,47 @@ def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town)
     assert (stored(loan).state, stored(loan).closed_at) == ("back", moment("2027-03-01 14:00"))
 
 
+def test_a_return_ends_only_the_loan_of_that_copy(town: Town) -> None:
+    copies = town.add("老街"), town.add("老街")
+    hers, his = (town.lend(copy, who).loan for copy, who in zip(copies, (town.world.wang, town.world.li), strict=True))
+    town.back(copies[1])
+    assert town.back(copies[1]).loan is None
+    assert [stored(hers).state, stored(his).state] == ["out", "back"]
+
+
+def test_only_an_agreed_request_is_handed_over_and_only_its_own_thing(town: Town) -> None:
+    ladder, drill = town.add("梯子", kind="tool"), town.add("电钻", kind="tool")
+    (asked,) = town.reserve(drill, town.world.li, "2027-03-01")
+    (agreed,) = town.promise(ladder, town.world.wang, "2027-03-01")
+    for loan in (asked, agreed):
+        assert refusal_of(lending.hand_over, loan=loan, copy=drill, **town.how) == "这一件现在不能交出去。"
+
+
+def test_what_went_out_is_looked_over_and_damage_needs_a_word(town: Town) -> None:
+    kept = town.ask(town.add("老街"), town.world.wang)
+    assert refusal_of(lending.look_over, loan=kept, **town.how) == "这一件还没有交出去。"
+    loan = town.lend(town.add("梯子", kind="tool"), town.world.wang).loan
+    assert "哪里坏了" in refusal_of(lending.look_over, loan=loan, broken=True, **town.how)
+    lending.look_over(loan=loan, **town.how)
+    assert (stored(loan).state, stored(loan).copy.state, stored(loan).photo) == ("back", "kept", None)
+    lending.look_over(loan=loan, broken=True, look="断了一档", **town.how)
+    assert (stored(loan).look_back, stored(loan).copy.state) == ("断了一档", "broken")
+
+
+def test_a_book_is_returned_anywhere_and_a_tool_only_at_home(town: Town) -> None:
+    book, ladder = town.add("老街"), town.add("梯子", kind="tool")
+    assert town.back(book, town.village).copy.station == town.village
+    assert refusal_of(town.back, ladder, town.village) == "“梯子”是桂花图书室的，要在那里借还。"
+
+
+def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) -> None:
+    book, gone = town.add("老街"), town.world.li
+    gone.left_on = day("2027-02-01")
+    assert town.lend(book, gone).against == ["登记上李志强已经不在这里住了。"]
+    Copy.objects.update(state="withdrawn")
+    assert refusal_of(town.lend, book, town.world.wang).startswith("《老街》已经剔除了")
+
+
 def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
     book = town.add("老街")
     loan = town.lend(book, town.world.wang).loan

@@ -112,6 +112,9 @@ def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-08"))
     lapsing.lapse(now=town.now)
     assert [stored(loan).state for loan in rows] == ["ready", "missed"]
+    Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-02"))
+    lapsing.lapse(now=moment("2027-03-03"))
+    assert stored(rows[0]).state == "back"
 
 
 def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:

@@ -90,6 +90,17 @@ def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Tow
     assert (town.due_days("sharing.box"), Copy.objects.filter(seen_at=town.now).count()) == ([], 197)
 
 
+def test_a_book_leaves_its_box_when_it_is_scanned_elsewhere_or_on_the_way(town: Town) -> None:
+    first, second, _third = (town.add(title) for title in "甲乙丙")
+    box = boxes.new_box(station=town.city, target=town.village, fill=3, **town.how)
+    town.back(first, town.village)
+    town.back(second)
+    assert titles(box) == ["丙", "乙"]
+    boxes.move(box=box, station=town.city, **town.how)
+    town.back(second)
+    assert titles(box) == ["丙"]
+
+
 def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Town) -> None:
     scanned, missing = town.add("甲"), town.add("乙")
     stocktaking.sight(station=town.city, scans=[scanned.barcode, "4711"], **town.how)
