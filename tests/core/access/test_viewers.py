@@ -81,7 +81,7 @@ def test_a_grant_holds_from_its_first_day_to_its_last_unless_it_is_taken_away(to
     assert days_with_powers(grant(town, "worker", starts_on=second, ends_on=fourth).login) == [2, 3, 4]
     assert days_with_powers(grant(town, "worker", starts_on=fourth).login) == [4, 5, 6]
     assert days_with_powers(grant(town, "worker", ends_on=fourth, ended_at=NOW).login) == []
-    assert days_with_powers(grant(town, "a role that no longer exists").login) == []
+    assert days_with_powers(grant(town, "abolished role").login) == []
 
 
 def test_a_stand_in_loses_her_powers_with_the_colleague(town):
