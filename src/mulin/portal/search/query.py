@@ -62,7 +62,7 @@ def _read_rows(source: Source, rows: QuerySet[Any], *, most: int, home: str) -> 
 
 
 def _build_result(source: Source, cells: Cells) -> Found:
-    row = {name: cells.get(name) or "" for name in CELLS}
+    row: Cells = {name: cells.get(name) or "" for name in CELLS}
     label = source.labels.get(row["label"]) or title(row["label"], row["label_en"])
     when = local_day(row["day"]) if isinstance(row["day"], datetime) else row["day"]
     beside = (label, row["path"] and community_title(row["path"]), when and day(when))
