@@ -1,0 +1,45 @@
+"""Every kind of task is narrowed to the viewer's places, or is named here with what narrows it instead."""
+
+from __future__ import annotations
+
+import pytest
+from django.core.exceptions import EmptyResultSet
+
+from mulin.core.access.capabilities import ROLES
+from mulin.core.gate import Grant, Viewer
+from mulin.core.records import owed
+from tests.world import NOON
+
+PLACE, UNIT, LOGIN = "BG/ZZ/", "0123456789abcdef0123456789abcdef", "login:someone"
+VIEWER = Viewer(
+    ref=LOGIN,
+    groups=frozenset({UNIT}),
+    grants=tuple(Grant(verb, PLACE) for verb in sorted({verb for role in ROLES.values() for verb in role.verbs})),
+)
+NARROWED_BY = {
+    "meetings.attend": UNIT,
+    "resolutions.announced": UNIT,
+    "voice.diary_follow": LOGIN,
+    "voice.diary_watched": LOGIN,
+}
+WHOLE_STREET = {
+    "hours.rules": "rules.set",
+    "privacy.audit": "rules.set",
+    "privacy.sheet": "rules.set",
+    "records.appraise": "rules.set",
+    "records.approve": "rules.set",
+    "upkeep.night": "system.run",
+}
+
+
+def is_narrowed(kind: owed.Kind) -> bool:
+    try:
+        _sql, values = kind.rows(VIEWER, NOON).query.sql_with_params()
+    except EmptyResultSet:
+        return True
+    return any(NARROWED_BY.get(kind.name, PLACE) in str(value).replace("-", "") for value in values)
+
+
+@pytest.mark.django_db
+def test_only_tasks_of_the_whole_street_ignore_where_the_viewer_works() -> None:
+    assert {kind.name: kind.verb for kind in owed.kinds() if not is_narrowed(kind)} == WHOLE_STREET
