@@ -100,9 +100,12 @@ def _folders(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 @pytest.fixture(autouse=True)
 def _every_page_is_built(monkeypatch: pytest.MonkeyPatch) -> None:
-    """No test reads a page that was built for another."""
+    """No test reads a page or a figure that was cached for another."""
+    from django.core.cache import cache  # noqa: PLC0415 - settings first
+
     from mulin.core.records import fragment_cache  # noqa: PLC0415 - settings first
 
+    cache.clear()
     monkeypatch.setattr(fragment_cache, "SECONDS", 0)
 
 

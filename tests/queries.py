@@ -26,10 +26,10 @@ def statements() -> Iterator[list[str]]:
         yield sent
 
 
-def find_repeats(sent: Sequence[str]) -> dict[str, int]:
+def find_repeats(sent: Sequence[str], most: int = MOST_REPEATS) -> dict[str, int]:
     """The statements that were sent more than a few times, as a loop over rows sends them."""
     shapes = Counter(VALUE_LIST.sub("(%s)", sql) for sql in sent)
-    return {sql: times for sql, times in shapes.items() if times > MOST_REPEATS}
+    return {sql: times for sql, times in shapes.items() if times > most}
 
 
 @contextmanager

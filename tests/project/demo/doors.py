@@ -12,9 +12,10 @@ from django.urls import resolve, reverse
 from mulin.core.gate import PASSER_BY
 from mulin.core.pages import opens
 from mulin.project.start import Role
-from tests.queries import find_repeats, statements
+from tests.queries import MOST_REPEATS, find_repeats, statements
 from tests.trust.walking import Page
 
+REPEATS = {"nearby:standing": 5}  # it asks for the map of today and of four quarters before
 PASSED_BY = {"demo-step", "set-language", "set-size"}  # they make another visitor of her
 
 
@@ -28,7 +29,7 @@ def _repeats(client: Client, path: str) -> dict[str, int]:
     """What a second request repeats; the first also fills the caches that all pages share."""
     with statements() as sent:
         client.get(path)
-    return find_repeats(sent)
+    return find_repeats(sent, REPEATS.get(_view(path)[0], MOST_REPEATS))
 
 
 def walk(role: Role, *, each: int = 1, strolls: bool = True) -> None:

@@ -29,8 +29,7 @@ CLOSED = {"secret:是否保密": "secret", "state:办理状态:已办结": "answ
 
 
 @pytest.fixture
-def world(settings):
-    settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2"]
+def world():
     yield build()
     assert list(checks.findings()) == []
 

@@ -12,6 +12,7 @@ from mulin.project.imports import staging
 from mulin.project.imports.models import Import
 from mulin.project.urls import urlpatterns as root
 from tests.core.nouns import build, client
+from tests.queries import no_query_per_row
 
 handler404 = "mulin.portal.errors.not_found"
 urlpatterns = [path("", include("mulin.project.imports.urls")), *root]
@@ -173,8 +174,8 @@ def test_a_list_without_rows_is_named(town, worker):
 
 
 @pytest.mark.parametrize("rows", [5, 25])
-def test_checking_asks_the_same_few_questions(town, worker, rows, django_assert_max_num_queries):
+def test_checking_asks_the_same_few_questions(town, worker, rows):
     text = "姓名,门牌\n" + "".join(f"人{n},3-{n + 300}\n" for n in range(rows))
     staged = upload(worker, text)["Location"]
-    with django_assert_max_num_queries(13):
+    with no_query_per_row():
         assert f"{rows} 行都看得懂" in body(worker.get(staged))
