@@ -104,6 +104,9 @@ def _preview(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet)
         context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": plan.rows}
         context["readings"] = describe_values(kind.code, draft, plan)
     context["doubts"] = [] if form.chosen else _doubts(kind, sheet, last)
+    if draft and plan and not context["doubts"]:
+        awaits_map = context.get("maps") and not upload.coordinates
+        context |= {"asks": bool(draft.asked), "can_store": plan.good and not (draft.open_questions or awaits_map)}
     context["remembered"] = not form.chosen and bool(last.columns)
     context |= _problems(request, plan.problems if plan else staging.problems_of(upload.uuid))
     return render(request, "imports/staged.html", context, status=status(request))
