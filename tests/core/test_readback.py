@@ -4,15 +4,18 @@ from __future__ import annotations
 
 from datetime import time
 from typing import Any
+from uuid import uuid4
 
 import pytest
 from django import forms
+from django.test import Client
 from lxml import html
 
 from mulin.apps.collective.forms import RiseField, SharesField
 from mulin.apps.nearby.forms.desk import HoursField
 from mulin.core.fields import AmountField, AreaField, ClockField, MomentField, PhoneField
 from mulin.core.places.fields import DoorField
+from tests.world import build
 
 
 class Everything(forms.Form):
@@ -114,3 +117,12 @@ def test_a_chosen_file_is_asked_for_again() -> None:
     sent = press(Everything(), sum="1.2万")
     assert "请再选一次" not in sent.as_div()
     assert "请再选一次" in Everything(sent.data, {"receipt": object()}).as_div()
+
+
+@pytest.mark.django_db
+def test_a_resident_is_shown_a_door_that_could_be_misheard() -> None:
+    world = build()
+    said = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "door_reading": ""}
+    shown = Client().post("/say/", {**said, "door": "三幢二百一", "key": uuid4().hex})
+    assert (shown.status_code, "3 幢（组） 210 号" in shown.text, "楼道灯不亮" in shown.text) == (422, True, True)
+    assert Client().post("/say/", {**said, "door": "三幢二零一", "key": uuid4().hex}).status_code == 302

@@ -72,9 +72,7 @@ class BackForm(forms.Form):
     """Where somebody who had left lives now."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选一个"))
-    door = forms.CharField(
-        label=_("门牌"), required=False, max_length=40, help_text=_("搬到了别的社区的，门牌由那边写。")
-    )
+    door = DoorField(label=_("门牌"), required=False, help_text=_("搬到了别的社区的，门牌由那边写。"))
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

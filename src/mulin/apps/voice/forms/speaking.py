@@ -46,10 +46,10 @@ class SayForm(TokenForm):
     )
     where = WhereField()
     at_home = forms.BooleanField(label=_("就在我家里：要上门的人可以看到我的门牌"), required=False)
-    door = forms.CharField(
+    door = DoorField(
         label=_("您家的门牌"),
         required=False,
-        max_length=40,
+        dictated=True,
         help_text=_("像 3-201 这样写：3 幢 201 室。不公开；上面没有勾，办事的单位也看不到。"),
     )
     photos = her_photos()
