@@ -96,6 +96,7 @@ def test_the_list_asks_the_same_few_questions(story: Story) -> None:
     for first, last in ((0, 5), (5, 25)):
         for index in range(first, last):
             open_meeting(kind="talk", title=f"恳谈{index:02}", place=story.place, by=SYSTEM, now=timezone.now())
+        body("/meetings/")  # fills the caches that all pages share
         with no_query_per_row() as queries:
             text = body("/meetings/")
         asked.append(len(queries))

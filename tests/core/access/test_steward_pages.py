@@ -127,6 +127,7 @@ def test_the_list_is_paginated_filtered_and_asks_the_same_number_of_questions(st
             assert steward.get("/desk/logins/").status_code == 200
         return len(asked)
 
+    count()  # fills the caches that all pages share
     few = count()
     for index in range(25):
         login = actions.create_staff_login(

@@ -55,6 +55,7 @@ def test_the_list_asks_the_same_few_questions(town, worker):
     for first, last in ((0, 5), (5, 25)):
         for number in range(first, last):
             add(town, f"居民{number:02}", at=town.at(f"3-{301 + number}"))
+        worker.get(LIST)  # fills the caches that all pages share
         with no_query_per_row() as queries:
             assert f"{last} 位居民" in worker.get(LIST).content.decode()
         asked.append(len(queries))

@@ -94,6 +94,7 @@ def test_the_lists_ask_the_same_few_questions(town, secretary):
     for first, last in ((0, 5), (5, 25)):
         for number in range(first, last):
             place(town.gh, Kind.BUILDING, str(100 + number), f"桂{number}幢")
+        secretary.get(LIST)  # fills the caches that all pages share
         with no_query_per_row() as one:
             secretary.get(f"{LIST}{town.gh.uuid}/")
         with no_query_per_row() as two:
