@@ -6,7 +6,10 @@ from collections.abc import Callable
 from operator import attrgetter
 
 from django.contrib.auth.models import AnonymousUser
+from django.contrib.messages.storage import default_storage
+from django.db import transaction
 from django.db.models import Model
+from django.http import HttpResponse
 from django.test import RequestFactory
 from django.urls import resolve, reverse
 
@@ -17,9 +20,36 @@ def page_of_row(name: str, *attributes: str) -> Callable[[Viewer, Model], bool]:
     """A check of whether the page is shown. The attributes of the row are the arguments of its address."""
 
     def is_shown(viewer: Viewer, row: Model) -> bool:
-        request = RequestFactory().get(reverse(name, args=[attrgetter(one)(row) for one in attributes]))
-        match = request.resolver_match = resolve(request.path)
-        request.viewer, request.user, request.session = viewer, AnonymousUser(), {}
-        return match.func(request, **match.kwargs).status_code == 200
+        return send_request(viewer, reverse(name, args=[attrgetter(one)(row) for one in attributes])).status_code == 200
 
     return is_shown
+
+
+def passes_checks(
+    name: str, *attributes: str, last: str = "", query: str = "", post: dict[str, str] | None = None
+) -> Callable[[Viewer, Model], bool]:
+    """A check of whether the view gets past its permission checks, whatever it then answers. Nothing stays written.
+
+    `last` is a fixed last argument of the address. With `post`, that form is sent.
+    """
+
+    def passes(viewer: Viewer, row: Model) -> bool:
+        path = reverse(name, args=[*(attrgetter(one)(row) for one in attributes), *filter(None, [last])])
+        response = send_request(viewer, f"{path}?{query}", post, keep=False)
+        return not response.get("Location", "").startswith("/in/")
+
+    return passes
+
+
+def send_request(
+    viewer: Viewer, address: str, post: dict[str, str] | None = None, *, keep: bool = True
+) -> HttpResponse:
+    """Call the view of an address as the viewer. Without `keep`, what it writes is rolled back."""
+    request = RequestFactory().get(address) if post is None else RequestFactory().post(address, post)
+    match = request.resolver_match = resolve(request.path)
+    request.viewer, request.user, request.session = viewer, AnonymousUser(), {}
+    request._messages = default_storage(request)
+    with transaction.atomic():
+        response = match.func(request, **match.kwargs)
+        transaction.set_rollback(not keep)
+    return response

@@ -20,7 +20,9 @@ from mulin.apps.reports.queries.brief_sentences import sentences
 from mulin.apps.reports.rules.brief import COUNTS
 from mulin.apps.voice.actions import intake, joining
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.models import Round
 from mulin.apps.voice.queries.rates import PARTS
+from mulin.apps.voice.rules.state import Result
 from mulin.core.access.models import Login
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Entry
@@ -54,6 +56,23 @@ def test_figures_are_counted_from_the_rows(world: World) -> None:
     assert [event.what for event in found.events] == ["heard", "promised", "delivered", "judged"]
     assert [(rate.good, rate.n, rate.silent) for rate in found.three] == [(1, 2, 1), (1, 1, 0), (1, 1, 0)]
     assert [(name, n) for _path, name, n in found.places] == [("桂花新村社区", 2)]
+
+
+def test_a_round_that_was_explained_or_broke_again_counts_as_not_solved(world: World) -> None:
+    one, (first, _second) = published(world)
+    names = ("solved", "not_solved", "unjudged", "running")
+    expected = {
+        Result.SOLVED: [1, 0, 0, 1],
+        Result.NOT_SOLVED: [0, 1, 0, 1],
+        Result.AGAIN: [0, 1, 0, 1],
+        Result.EXPLAINED: [0, 1, 0, 1],
+        Result.UNJUDGED: [0, 0, 1, 1],
+        Result.MERGED: [0, 0, 0, 1],
+    }
+    for result, figures in expected.items():
+        Round.objects.filter(matter__thread__number=first).update(result=result)
+        found = counted(one, now=later(days=8)).figures
+        assert [found[name] for name in names] == figures, result
 
 
 def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:

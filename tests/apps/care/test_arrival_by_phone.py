@@ -1,0 +1,25 @@
+"""Only a worker of the place writes down that a helper has arrived; the helper herself needs the code at the door."""
+
+from contextlib import suppress
+
+import pytest
+from django.http import Http404, QueryDict
+
+from mulin.apps.care.models import Visit
+from mulin.apps.care.views.doing import do
+from tests.access.town import HOUR, NOW, Town
+
+
+@pytest.mark.django_db
+def test_only_staff_of_the_place_record_an_arrival():
+    town = Town()
+    pair, recorded = town.pairs["helper"], set()
+    for role, viewer in town.viewers.items():
+        visit = town.make(Visit, pair=pair, state="planned", planned_at=NOW - HOUR, starts_at=NOW, ends_at=NOW + HOUR)
+        with suppress(Http404):
+            assert do(pair=pair, data=QueryDict(f"do=begin&visit={visit.uuid}"), by=viewer, now=NOW) == "记下了：到了。"
+            recorded.add(role)
+        visit.refresh_from_db()
+        assert (visit.state, visit.how) == (("begun", "phone") if role in recorded else ("planned", ""))
+        visit.delete()
+    assert recorded == {"worker", "secretary", "office"}

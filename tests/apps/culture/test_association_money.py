@@ -1,0 +1,33 @@
+"""Only its page decides who writes an association's money: `core.records.money` asks nobody."""
+
+from contextlib import suppress
+from uuid import uuid4
+
+import pytest
+import time_machine
+from django.http import Http404
+from django.urls import reverse
+
+from mulin.apps.culture.models import Association
+from mulin.core.records.models import Money
+from tests.access.town import NOW, Town
+from tests.access.views import send_request
+
+
+@pytest.mark.django_db
+@time_machine.travel(NOW, tick=False)
+def test_only_staff_and_officers_record_and_cancel_a_sum():
+    town = Town()
+    club = town.make(Association, kind="culture", group=town.club, state="filed")
+    address = reverse("culture:association_keep", args=[club.thread.number])
+    for role, viewer in town.viewers.items():
+        wrong = town.make(Money, thread=club.thread, kind="dues", fen=500, incoming=True)
+        pay = {"do": "pay", "kind": "goods", "fen": "12.5", "day": "2026-03-01", "what": role}
+        for form in (pay, {"do": "counter", "line": str(wrong.uuid), "why": role}):
+            with suppress(Http404):
+                send_request(viewer, address, form | {"key": uuid4().hex})
+    assert set(Money.objects.exclude(what="").values_list("what", "fen", "incoming")) == {
+        (role, fen, incoming)
+        for role in ("worker", "secretary", "office", "leader")
+        for fen, incoming in ((1250, False), (-500, True))
+    }

@@ -1,0 +1,114 @@
+"""What a speaker says of a delivered promise at a meeting is her judgement of the matter, under the same rules."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timedelta
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from mulin.apps.voice.actions import answering, intake, joining
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.models import Commitment, Evaluation, Matter
+from mulin.core.events import CommitmentAppraised, publish
+from mulin.core.groups.actions import join
+from mulin.core.records import checks
+from mulin.core.refusals import Refusal
+from tests.apps.reports.briefs import a_matter, done
+from tests.world import World, later, photo
+
+pytestmark = pytest.mark.django_db
+WINDOW_ENDS = datetime(2026, 3, 15, tzinfo=ZoneInfo("Asia/Shanghai"))  # delivered on 7 March; seven whole days follow
+
+
+def appraise(world: World, number: str, **changes: object) -> None:
+    """Wang says that it is solved, and the office writes it down."""
+    said = CommitmentAppraised(
+        "GH-2026-000900-1", number, str(world.wang.uuid), heard=False, solved=True, satisfied=4,
+        by=world.clerk.ref, groups=(), at=later(days=6),
+    )  # fmt: skip
+    publish(replace(said, **changes))
+
+
+def link_voice(world: World, number: str, speaker: Speaker) -> None:
+    said = intake.record(
+        by=world.worker, now=later(), words="灯还是不亮", channel="counter", place=world.door, speaker=speaker
+    )
+    joining.link(voice=said.voice.thread.number, matter=number, by=world.worker, now=later(hours=2))
+
+
+@pytest.fixture
+def number(world: World) -> str:
+    """A matter of Wang's that is not delivered yet."""
+    return a_matter(world, "楼道灯坏了", Speaker(person=world.wang))
+
+
+@pytest.mark.parametrize(("solved", "outcome"), [(True, "solved"), (False, "")])
+def test_the_speakers_word_is_her_judgement(world: World, number: str, *, solved: bool, outcome: str) -> None:
+    done(world, number)
+    appraise(world, number, solved=solved)
+    assert list(Evaluation.objects.values_list("heard", "solved", "satisfied", "how", "by")) == [
+        (False, solved, 4, "meeting", world.clerk.ref)
+    ]
+    assert Matter.objects.get().outcome == outcome
+    assert not list(checks.findings())
+
+
+def test_a_word_that_may_not_count_is_passed_over(world: World, number: str) -> None:
+    done(world, number)
+    cases = {
+        "no matter": {"number": "GH-2026-000901-2"},
+        "not on the register": {"person": ""},
+        "did not speak of it": {"person": str(world.li.uuid)},
+        "entered by who recorded her voice": {"by": world.worker.ref},
+        "entered by the unit's staff": {"groups": (str(world.property.uuid),)},
+        "after the last day": {"at": WINDOW_ENDS},
+    }
+    for name, changes in cases.items():
+        appraise(world, changes.pop("number", number), **changes)
+        assert not Evaluation.objects.exists(), name
+    appraise(world, number, at=WINDOW_ENDS - timedelta(seconds=1))
+    assert Evaluation.objects.count() == 1
+
+
+def test_nothing_is_judged_before_delivery(world: World, number: str) -> None:
+    appraise(world, number, at=later(hours=2))
+    assert not Evaluation.objects.exists()
+
+
+def test_who_spoke_twice_and_appraises_twice_has_one_say(world: World, number: str) -> None:
+    link_voice(world, number, Speaker(person=world.wang))
+    link_voice(world, number, Speaker(person=world.li))
+    done(world, number)
+    appraise(world, number)
+    appraise(world, number, solved=False)
+    assert list(Evaluation.objects.values_list("voice__thread__number", "solved")) == [(number, True)]
+
+
+def test_a_merged_matter_is_judged_where_it_goes_on(world: World, number: str) -> None:
+    home = a_matter(world, "三楼没有灯", Speaker(person=world.li))
+    joining.merge(number=number, into=home, by=world.worker, now=later(hours=2), reason="同一盏")
+    done(world, home)
+    appraise(world, number)
+    assert Evaluation.objects.get().matter.thread.number == home
+
+
+def test_who_wrote_the_units_answer_neither_enters_nor_gives_a_judgement(world: World, number: str) -> None:
+    writer = world.colleague
+    answering.promise(number=number, what="换灯", due=later(days=3).date(), by=world.unit, now=later(hours=3))
+    answering.deliver(
+        number=number, commitment=Commitment.objects.get().uuid, text="换了", photos=[answering.Photo(photo())],
+        by=writer, now=later(days=5),
+    )  # fmt: skip
+    with pytest.raises(Refusal, match="请换一位同事来记"):
+        appraise(world, number, by=writer.ref, person="")
+    with pytest.raises(Refusal, match="不参加评议"):
+        appraise(world, number, logins=(writer.ref,), person="")
+
+
+def test_staff_of_the_unit_do_not_judge(world: World, number: str) -> None:
+    join(group=world.property, person=world.li, by=world.clerk, now=later())
+    done(world, number)
+    with pytest.raises(Refusal, match="不参加评议"):
+        appraise(world, number, person=str(world.li.uuid))
