@@ -25,6 +25,7 @@ from mulin.apps.voice.models import CallRequest, Commitment, Voice
 from mulin.core.access import actions as access
 from mulin.core.access import rights_paper
 from mulin.core.access.models import Login
+from mulin.core.exports import NOBODY
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.groups.actions import appoint, join
 from mulin.core.meetings import actions as meetings
@@ -276,7 +277,7 @@ def test_one_person_is_forgotten_everywhere(
     )
     for person in Person.objects.all():
         _is_told_truly(person)
-    told = rights_paper.as_file(her, personal_data.everything(her), now=now).content.decode()
+    told = rights_paper.as_file(her, personal_data.everything(her), now=now, discloses=NOBODY).content.decode()
     missing = [canary for canary in CANARIES if canary not in told and canary != "门牌名单丙子狗"]
     assert not missing, "the copy does not hold everything"
     assert "a.csv" in told
