@@ -22,7 +22,7 @@ from mulin.core.records import attachments
 from mulin.core.records.models import Attachment, Thread
 from tests.access.tables import access_table
 from tests.access.town import HOUR, NOW
-from tests.access.views import passes_checks
+from tests.access.views import passes_checks, send_request
 from tests.world import photo
 
 
@@ -54,6 +54,8 @@ def make_books(town):
     Person,
     "STAFF",
     edit=passes_checks("people:edit", "uuid"),
+    back=passes_checks("people:back", "uuid", post={}),
+    care=passes_checks("care:person", "uuid"),
     merge=passes_checks("people:same", "uuid"),
     cards=passes_checks("access:cards", "uuid"),
     rights=passes_checks("access:rights", "uuid"),
@@ -110,12 +112,13 @@ def test_pages_of_logins_and_keys(town):
     """
     check: edit
         here    secretary office STEWARDS
-    check: face mandate
+    check: face mandate figures
         here    secretary office
     """,
     edit=passes_checks("places:place", "uuid"),
     face=passes_checks("press:face", "code"),
     mandate=passes_checks("governance:grant", "code"),
+    figures=lambda viewer, row: send_request(viewer, f"/desk/procedures/talk/{row.code}/").status_code == 200,
 )
 def test_pages_of_a_community(town):
     add_names(town)

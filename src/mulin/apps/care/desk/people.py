@@ -35,7 +35,9 @@ VERB = needing.VERB
 
 def _get(request: Request, uuid: UUID) -> tuple[Viewer, Person]:
     viewer = request.viewer
-    return viewer, gate.get(Person.objects.select_related("place", "helper"), viewer, "read", uuid=uuid)
+    # More people may read a person than her needs, so the verb must hold where she lives.
+    rows = Person.objects.filter(viewer.scope(VERB)).select_related("place", "helper")
+    return viewer, gate.get(rows, viewer, "read", uuid=uuid)
 
 
 def _show(request: Request, viewer: Viewer, row: Person, status: int = 200, **bound: Form) -> HttpResponse:
