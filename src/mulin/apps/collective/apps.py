@@ -20,8 +20,13 @@ class CollectiveConfig(AppConfig):
         from mulin.core.meetings.actions import eligibility  # noqa: PLC0415
         from mulin.core.meetings.models import Capacity  # noqa: PLC0415
 
-        for part in (checks, entry_text, motions, news, owed, personal_data, policies):
-            part.register()
+        checks.register()
+        entry_text.register()
+        motions.register()
+        news.register()
+        owed.register()
+        personal_data.register()
+        policies.register()
         eligibility.register_roll("stakeholders", Capacity.STAKEHOLDER, deciding.adults)
         eligibility.register_households("collective", households.share_household)
         events.subscribe(events.ResolutionTookEffect, deciding.on_took_effect)

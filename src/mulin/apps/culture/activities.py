@@ -13,8 +13,15 @@ from mulin.core.places import bookings
 def register() -> None:
     """Register the activities' checks, tasks, notifications, bookings and other hooks with core."""
     placed_notices.register()
-    for part in (arrangements, offers, checks, entry_text, figures, news, owed, personal_data, retention):
-        part.register()
+    arrangements.register()
+    offers.register()
+    checks.register()
+    entry_text.register()
+    figures.register()
+    news.register()
+    owed.register()
+    personal_data.register()
+    retention.register()
     availability.register("activities", activities.shifts)
     bookings.register("activities", activities.rooms_taken)
     proofs.register(THREAD, rolls.minutes_today)

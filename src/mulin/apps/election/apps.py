@@ -31,12 +31,19 @@ class ElectionConfig(AppConfig):
             results,
         )
         from mulin.core import events  # noqa: PLC0415
-        from mulin.core.meetings.actions.transition import guards  # noqa: PLC0415
+        from mulin.core.meetings.actions.transition import register_guard  # noqa: PLC0415
         from mulin.core.notifications import appointments  # noqa: PLC0415
 
-        for part in (checks, personal_data, retention, owed, policies, entry_text, news, procedures, arrangements):
-            part.register()
+        checks.register()
+        personal_data.register()
+        retention.register()
+        owed.register()
+        policies.register()
+        entry_text.register()
+        news.register()
+        procedures.register()
+        arrangements.register()
         events.subscribe(events.MeetingCalled, opening.on_meeting_called)
         events.subscribe(events.PledgeTaken, results.on_pledge_taken)
-        guards.append(opening.refuse_candidate)
+        register_guard(self.label, opening.refuse_candidate)
         appointments.register(date_notices.STYLE)

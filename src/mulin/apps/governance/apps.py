@@ -19,7 +19,11 @@ class GovernanceConfig(AppConfig):
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.meetings import audience  # noqa: PLC0415
 
-        for part in (checks, personal_data, retention, owed, policies, entry_text):
-            part.register()
+        checks.register()
+        personal_data.register()
+        retention.register()
+        owed.register()
+        policies.register()
+        entry_text.register()
         audience.register(self.label, demands.concerned)
         events.subscribe(events.ResolutionRevoked, mandates.on_revoked)

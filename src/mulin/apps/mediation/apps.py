@@ -24,6 +24,10 @@ class MediationConfig(AppConfig):
             retention,
         )
 
-        for part in (checks, personal_data, retention, owed, policies, entry_text):
-            part.register()
+        checks.register()
+        personal_data.register()
+        retention.register()
+        owed.register()
+        policies.register()
+        entry_text.register()
         notices.register()

@@ -20,10 +20,17 @@ class SharingConfig(AppConfig):
         from mulin.core.people import taking_part  # noqa: PLC0415
         from mulin.core.places import bookings  # noqa: PLC0415
 
-        for part in (policies, personal_data, checks, entry_text, news, owed, catalogue, dealings):
-            part.register()
-        for part in (arrangements, clocks, reminding):
-            part.register()
+        policies.register()
+        personal_data.register()
+        checks.register()
+        entry_text.register()
+        news.register()
+        owed.register()
+        catalogue.register()
+        dealings.register()
+        arrangements.register()
+        clocks.register()
+        reminding.register()
         bookings.register("sharing", loans.booked)
         taking_part.register("sharing", loans.borrowers)
         events.subscribe(events.PersonLeft, lapsing.on_person_left)

@@ -20,9 +20,17 @@ from mulin.core.records import idempotency
 from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import Line, Writer, writing
+from mulin.core.registry import DeprecatedList, Registry
 
-# Asked before somebody writes on a meeting; an app refuses a party to what the meeting takes up.
-guards: list[Callable[[Meeting, Viewer], None]] = []
+_guards: Registry[str, Callable[[Meeting, Viewer], None]] = Registry()
+
+
+def register_guard(name: str, guard: Callable[[Meeting, Viewer], None]) -> None:
+    """Register a check that runs before somebody writes on a meeting, to refuse a party to its business."""
+    _guards.add(name, guard)
+
+
+guards = DeprecatedList(register_guard)
 
 
 @dataclass
@@ -118,7 +126,7 @@ def transition(
         if need:
             need_at(by, "meeting.call", held.meeting.place_path)
             if any(item.about for item in held.state.items.values()):
-                for guard in guards:
+                for guard in _guards.values():
                     guard(held.meeting, by)
         held.again, before = idempotency.claim(token, now=now) is not None, held.state
         yield held
