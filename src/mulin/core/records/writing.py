@@ -110,11 +110,15 @@ class Writer:
         """Return the thread with this number, locked until the transaction ends."""
         return Thread.objects.select_for_update().get(number=number)
 
+    def build_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Line:
+        """Return an entry as the register would hold it, without queuing it."""
+        who = self.on_behalf_of if on_behalf_of is None else on_behalf_of
+        return Line(verb, self.by.ref or "passer-by", who, self.now, payload)
+
     def entry(self, thread: Thread, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Line:
         """Queue a register entry on a thread, to be appended when the transaction ends."""
-        who = self.on_behalf_of if on_behalf_of is None else on_behalf_of
-        line = Line(verb, self.by.ref or "passer-by", who, self.now, payload)
-        canon.dumps([line.verb, line.actor, who, payload])  # refused here, where it is said
+        line = self.build_entry(verb, payload, on_behalf_of=on_behalf_of)
+        canon.dumps([line.verb, line.actor, line.on_behalf_of, payload])  # refused here, where it is said
         self.pending.append((thread, line))
         return line
 
