@@ -16,7 +16,7 @@ from mulin.apps.collective.actions import (
     settling,
     statements,
 )
-from mulin.apps.collective.actions.transaction import keeping
+from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Asset, Books, Contract, Stake
 from mulin.core.records import money
 from tests.actions.scene import Scene, who_may
@@ -162,7 +162,7 @@ def test_members_and_payouts(s: Scene) -> None:
 
     books.record(books=row, sums=[money.Sum("opening", 100000, s.today, incoming=True)], **s.system)
     payout = do(payouts.plan, books=row, title="分红", fen=50000, pay_on=s.today)
-    with keeping(row, payout, **s.system) as held:  # spares the assembly, whose actions have their own tables
+    with books_transaction(row, payout, **s.system) as held:  # spares the assembly, whose actions have their own tables
         payouts.share(held, payout)
         payout.save()
     do(payouts.pay, payout=payout, on=s.today)

@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from mulin.apps.collective import motions
 from mulin.apps.collective.actions import deciding, payouts
-from mulin.apps.collective.actions.transaction import keeping
+from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Payout, Portion
 from mulin.apps.deliberation.models import Resolution
 from mulin.core.meetings import actions as meetings
@@ -73,10 +73,10 @@ def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village)
 def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
     row = plan(village)
     number = village.decide(row, text="今年不分红")
-    with keeping(row.books, row, **acting()) as held:  # as that release wrote it
+    with books_transaction(row.books, row, **acting()) as held:  # as that release wrote it
         row.resolution, row.decided_on, row.in_force_on = number, day(140), day(120)
         payouts.share(held, row)
-        held.save(row, "allowed", resolution=number)
+        held.save_with_entry(row, "allowed", resolution=number)
     assert verify() == 0
     assert f"· {row.thread.number}:凭决议 {number}（“今年不分红”）" in capsys.readouterr().out
     assert Payout.objects.get().state == "decided"

@@ -6,7 +6,7 @@ import pytest
 
 from mulin.apps.collective import board
 from mulin.apps.collective.actions import members, payouts
-from mulin.apps.collective.actions.transaction import keeping
+from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.core.refusals import Refusal
 from tests.apps.collective.cooperative import OPENED, at, iso
 
@@ -25,10 +25,10 @@ def plan(coop, fen, pay_on="2026-03-01", **funds):
 
 def decide(row):
     """Voted on 1 April, in force on 16 April."""
-    with keeping(row.books, row, **at("2026-04-16")) as held:
+    with books_transaction(row.books, row, **at("2026-04-16")) as held:
         row.decided_on, row.in_force_on = iso("2026-04-01"), iso("2026-04-16")
         payouts.share(held, row)
-        held.save(row, "allowed")
+        held.save_with_entry(row, "allowed")
     return row
 
 

@@ -16,7 +16,7 @@ import pytest
 from mulin import canon
 from mulin.apps.collective import board, queries
 from mulin.apps.collective.actions import amendments, contracts, settling
-from mulin.apps.collective.actions.transaction import keeping
+from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.core.records import money
 from mulin.core.refusals import Refusal
 from tests.apps.collective.cooperative import at, iso
@@ -90,13 +90,13 @@ class Recount:
 def amend(row, how, **facts):
     """The meeting is spared: its way has tests of its own."""
     amendments.draft(contract=row, why="议", **facts, **how)
-    with keeping(row.books, **how) as held:
+    with books_transaction(row.books, **how) as held:
         amendments.apply(held, queries.pending_amendment(row))
 
 
 def revoke(row, chance, how):
     if applied := list(row.amendments.filter(state="applied").order_by("order")):
-        with keeping(row.books, **how) as held:
+        with books_transaction(row.books, **how) as held:
             amendments.undo(held, chance.choice(applied))
 
 

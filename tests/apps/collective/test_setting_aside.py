@@ -9,7 +9,7 @@ from django.test import Client
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.actions import amendments, contracts, settling
-from mulin.apps.collective.actions.transaction import keeping
+from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Contract, Payout, Stake
 from mulin.apps.deliberation import actions as floor
 from mulin.core.refusals import Refusal
@@ -59,9 +59,9 @@ def test_a_wrong_last_day_is_put_right_in_public_and_can_be_taken_back(coop, sen
 
 def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(coop):
     row = coop.lease(last="2028-12-31")
-    with keeping(row.books, row, **at("2026-06-01")) as held:
+    with books_transaction(row.books, row, **at("2026-06-01")) as held:
         row.ends_on, row.why = iso("2026-06-30"), "退租"
-        held.save(row, "contract_ended", was="2028-12-31")
+        held.save_with_entry(row, "contract_ended", was="2028-12-31")
     coop.lease("2027-07-01", "2029-06-30", of=list(row.assets.all()), tenant="新租户")
     with pytest.raises(Refusal, match="2027年7月1日起已经租给新租户"):
         contracts.end(contract=row, on=iso("2027-07-02"), why="写错了", **at("2026-09-01"))

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective.actions.contracts import need_other_hands
 from mulin.apps.collective.actions.members import need_free_start
-from mulin.apps.collective.actions.transaction import Held
+from mulin.apps.collective.actions.transaction import BooksTransaction
 from mulin.apps.collective.models import Contract, LocalRule, Stake, Statement
 from mulin.apps.collective.policies import VERB
 from mulin.apps.collective.rules.law import CHANGED
@@ -39,7 +39,7 @@ def _follow_statement(row: Statement, _was: Mapping[str, Any], writer: Writer) -
     assert row.posted_on  # noqa: S101  it is the day that was corrected
     need(local_day(row.thread.opened_at) <= row.posted_on, _("张贴的日子不能早于打印，也不能在将来。"))
     row.objections_on = row.posted_on + timedelta(days=LocalRule.on(row.posted_on).objection_days)
-    Held(writer, row.books).save(row, APPLIED)
+    BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
 
 
 def _follow_contract(row: Contract, _was: Mapping[str, Any], writer: Writer) -> None:
@@ -47,7 +47,7 @@ def _follow_contract(row: Contract, _was: Mapping[str, Any], writer: Writer) -> 
     if row.signed_on and (since := row.in_force_on or row.decided_on):
         said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
         need(row.signed_on >= since, said % {"day": day(since)})
-    Held(writer, row.books).save(row, APPLIED)
+    BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
 
 
 def _list_stake_days(row: Stake) -> list[TypedDay]:
@@ -70,7 +70,7 @@ def _follow_stake(row: Stake, was: Mapping[str, Any], writer: Writer) -> None:
         again = hers.exclude(pk=row.pk).filter(starts_on__lte=row.ends_on)
         need(not again.exists(), _("那一天以前，这位成员已经重新登记了份额。"))
     row.save()
-    Held(writer, row.books).enter(row.books.thread, APPLIED, [row])
+    BooksTransaction(writer, row.books).record_row_hashes(row.books.thread, APPLIED, [row])
 
 
 _source = partial(Source, may_correct=_may_correct, parent=attrgetter("books"))

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.actions.contracts import MOST_FEN, drop_pending, find_rival, need_free, need_other_hands
-from mulin.apps.collective.actions.transaction import Held, keeping
+from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import Amendment, Contract
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.wording import day, yuan
@@ -64,8 +64,8 @@ def draft(
     key: str = "",
 ) -> None:
     """Create a draft amendment for a meeting to decide; the contract does not change yet."""
-    with keeping(contract.books, contract, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need_other_hands(contract, by)
         need(not queries.pending_amendment(contract), _("这份合同还有一项变更没有决定。请等它生效，或者先撤回。"))
@@ -74,13 +74,13 @@ def draft(
         row = Amendment(contract=contract, order=order, kind=kind, why=why, **facts)
         check(row)
         row.save()
-        held.enter(contract.thread, "amendment_drafted", [row], **_describe(row))
+        held.record_row_hashes(contract.thread, "amendment_drafted", [row], **_describe(row))
 
 
 def withdraw(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Withdraw a contract's pending amendment. An applied one ends only when its resolution is revoked."""
-    with keeping(contract.books, contract, by=by, now=now, key=key) as held:
-        if held.again is None:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             need(drop_pending(held, contract, why), _("没有等待决定的变更。"))
 
 
@@ -93,7 +93,7 @@ def _settle(lease: Contract) -> None:
     lease.save()
 
 
-def apply(held: Held, row: Amendment) -> None:
+def apply(held: BooksTransaction, row: Amendment) -> None:
     """Apply a validated amendment to its contract. A new end date replaces any early termination."""
     lease = row.contract
     row.state = State.APPLIED
@@ -103,10 +103,12 @@ def apply(held: Held, row: Amendment) -> None:
     row.save()
     _settle(lease)
     was: dict[str, Any] = {"was": row.was.isoformat()} if row.was else {}
-    held.enter(lease.thread, "amendment_applied", [row, lease], resolution=row.resolution, **_describe(row), **was)
+    held.record_row_hashes(
+        lease.thread, "amendment_applied", [row, lease], resolution=row.resolution, **_describe(row), **was
+    )
 
 
-def undo(held: Held, row: Amendment) -> None:
+def undo(held: BooksTransaction, row: Amendment) -> None:
     """Revert an amendment whose resolution was revoked.
 
     The earlier end date is restored, unless the asset has been leased again for that time.
@@ -126,4 +128,4 @@ def undo(held: Held, row: Amendment) -> None:
         lease.ends_on = row.was
     _settle(lease)
     facts: dict[str, Any] = {"order": row.order, "resolution": row.resolution, "ends_on": lease.ends_on.isoformat()}
-    held.enter(lease.thread, "amendment_revoked", [row, lease, *changed], **facts)
+    held.record_row_hashes(lease.thread, "amendment_revoked", [row, lease, *changed], **facts)

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective.actions.transaction import keeping
+from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.core.gate import Viewer
 from mulin.core.places.normal import name_key
@@ -67,8 +67,8 @@ def list_assets(
     *, books: Books, rows: Sequence[Asset], by: Viewer, now: datetime, missing: Iterable[Asset] = (), key: str = ""
 ) -> None:
     """Save new and changed assets, and flag those that a complete imported list left out."""
-    with keeping(books, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(books, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         lacking = [row for row in missing if row.missing_on is None and row.state != Asset.State.GONE]
         for row in rows:
@@ -80,12 +80,12 @@ def list_assets(
         for row in changed:
             row.save(update_fields=CHANGING)
         if new or changed:
-            held.enter(books.thread, "assets_listed", [*new, *changed])
+            held.record_row_hashes(books.thread, "assets_listed", [*new, *changed])
 
 
 def note(*, books: Books, said: Mapping[str, Any], by: Viewer, now: datetime, key: str = "") -> None:
     """Add an asset, or update the one with the same code or name; empty fields keep their values."""
-    with keeping(books, by=by, now=now):
+    with books_transaction(books, by=by, now=now):
         row = Inventory(books).known(said["code"], said["name"], said["where"]) or Asset()
         for name, value in said.items():
             if value:
@@ -97,8 +97,8 @@ def answer(
     *, books: Books, assets: Sequence[Asset], state: str, note: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record the state of some assets and clear their missing flag; an empty `state` keeps the old one."""
-    with keeping(books, *assets, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(books, *assets, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         if state == Asset.State.GONE:
             need(note.strip(), _("请写明怎么处置的、凭哪个决议。"))
@@ -109,15 +109,15 @@ def answer(
         for row in assets:
             row.state, row.note, row.missing_on = state or row.state, note.strip(), None
             row.save()
-        held.enter(books.thread, "assets_answered", assets)
+        held.record_row_hashes(books.thread, "assets_answered", assets)
 
 
 def remove(*, books: Books, rows: Sequence[Asset], by: Viewer, now: datetime) -> list[Asset]:
     """Delete wrongly imported assets; return those kept because a contract now refers to them."""
-    with keeping(books, by=by, now=now) as held:
+    with books_transaction(books, by=by, now=now) as held:
         standing = books.contracts.exclude(state=Contract.State.DROPPED)
         used = set(standing.values_list("assets", flat=True))
         if free := [row for row in rows if row.pk not in used]:
-            held.enter(books.thread, "list_undone", [], free)
+            held.record_row_hashes(books.thread, "list_undone", [], free)
             Asset.objects.filter(pk__in=[row.pk for row in free]).delete()
     return [row for row in rows if row.pk in used]

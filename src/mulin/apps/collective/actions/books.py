@@ -8,7 +8,7 @@ from datetime import date, datetime
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective.actions.transaction import Held, keeping
+from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import ELSEWHERE, OPENING, Books, LocalRule
 from mulin.apps.collective.policies import VERB
 from mulin.apps.collective.rules import rent
@@ -45,24 +45,24 @@ def open_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime,
         books = Books(
             group=group, place_path=place.path, months=months, opened_on=today, next_on=rent.period(today, months)[1]
         )
-        held = Held(writer, books)
-        books.thread = held.open("books", group.name, "open")
-        held.save(books, "books_opened")
+        held = BooksTransaction(writer, books)
+        books.thread = held.open_thread("books", group.name, "open")
+        held.save_with_entry(books, "books_opened")
     return books
 
 
 def set_months(*, books: Books, months: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Set whether accounts are posted monthly or quarterly. A period that has ended must still be posted."""
-    with keeping(books, by=by, now=now, key=key) as held:
-        if held.again is None and months != books.months:
+    with books_transaction(books, by=by, now=now, key=key) as held:
+        if not held.is_replay and months != books.months:
             books.months, books.next_on = months, rent.period(min(books.next_on, held.today), months)[1]
-            held.save(books, "books_changed")
+            held.save_with_entry(books, "books_changed")
 
 
 def record(*, books: Books, sums: Sequence[money.Sum], by: Viewer, now: datetime, key: str = "") -> None:
     """Record income and spending on the books; rent and payouts are refused, as they have their own threads."""
-    with keeping(books, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(books, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need(all(one.kind not in ELSEWHERE for one in sums), _("租金请记在它的合同上。"))
         if any(one.kind == OPENING for one in sums):
@@ -73,7 +73,7 @@ def record(*, books: Books, sums: Sequence[money.Sum], by: Viewer, now: datetime
 
 def counter(*, books: Books, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Reverse a mistaken line of income or spending with a counter-entry."""
-    with keeping(books, by=by, now=now):
+    with books_transaction(books, by=by, now=now):
         money.counter(books.thread, line, why=why, by=by, now=now, key=key)
 
 

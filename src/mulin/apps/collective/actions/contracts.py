@@ -11,7 +11,7 @@ from django.db.models import F
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import queries
-from mulin.apps.collective.actions.transaction import Held, keeping
+from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import RENT, Amendment, Asset, Books, Contract, LocalRule
 from mulin.apps.collective.rules import law, rent
 from mulin.apps.collective.wording import day, yuan
@@ -135,9 +135,9 @@ def find_older_arrears(row: Contract, arrears: int, today: date) -> int:
 
 def write(*, books: Books, contracts: Sequence[Written], by: Viewer, now: datetime, key: str = "") -> list[Contract]:
     """Save and number contracts: new ones as drafts, earlier ones and household land contracts as signed."""
-    with keeping(books, by=by, now=now, key=key) as held:
-        if held.again is not None:
-            return list(books.contracts.filter(thread__number=held.again))
+    with books_transaction(books, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return list(books.contracts.filter(thread__number=held.earlier_result))
         lettings = Lettings(books, held.today)
         for row, assets in contracts:
             lettings.admit(row, assets)
@@ -146,7 +146,7 @@ def write(*, books: Books, contracts: Sequence[Written], by: Viewer, now: dateti
             row.arrears_on = held.today if row.arrears else None
             follow_rent(row, {})
         rows = [row for row, _assets in contracts]
-        threads = held.open_many("contract", ((f"{row.what}的合同", row.state) for row in rows))
+        threads = held.open_threads("contract", ((f"{row.what}的合同", row.state) for row in rows))
         for row, thread in zip(rows, threads, strict=True):
             row.thread = thread
         Contract.objects.bulk_create(rows, batch_size=200)
@@ -155,7 +155,7 @@ def write(*, books: Books, contracts: Sequence[Written], by: Viewer, now: dateti
             link(contract_id=row.pk, asset_id=asset.pk) for row, assets in contracts for asset in assets
         )
         for row in rows:
-            held.enter(
+            held.record_row_hashes(
                 row.thread,
                 "contract_drafted" if row.state == State.DRAFT else "contract_listed",
                 [row],
@@ -177,7 +177,7 @@ def _stood_aside(row: Contract) -> bool:
     return any(name_key(one.name) == name_key(row.insider) for one in meeting.attendance.filter(uuid__in=seats))
 
 
-def _allowed_from(held: Held, row: Contract, minutes: str, minutes_on: date | None, *, aside: bool) -> date:
+def _allowed_from(held: BooksTransaction, row: Contract, minutes: str, minutes_on: date | None, *, aside: bool) -> date:
     """Return the day on which a resolution or board minutes approved a contract; refuse if neither did."""
     if row.in_force_on:
         since, aside = row.in_force_on, bool(row.insider) and _stood_aside(row)
@@ -206,8 +206,8 @@ def sign(
 ) -> None:
     """Record the signing of a draft contract. The start may be later than drafted; the end stays."""
     row = contract
-    with keeping(row.books, row, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need(row.state == State.DRAFT, _("这份合同已经签了，或者作废了。"))
         need_other_hands(row, by)
@@ -220,7 +220,7 @@ def sign(
         need(min(signed_on, starts_on) >= since, said % {"day": day(since)})
         row.state, row.signed_on = State.SIGNED, signed_on
         follow_rent(row, {})
-        held.save(row, "contract_signed", paper=_keep(row, paper, now), terms=_describe(row))
+        held.save_with_entry(row, "contract_signed", paper=_keep(row, paper, now), terms=_describe(row))
 
 
 def _keep(row: Contract, paper: bytes, now: datetime) -> str:
@@ -231,17 +231,17 @@ def _keep(row: Contract, paper: bytes, now: datetime) -> str:
 
 def file_paper(*, contract: Contract, paper: bytes, by: Viewer, now: datetime, key: str = "") -> None:
     """Attach the signed copy to a contract that was entered without one."""
-    with keeping(contract.books, contract, by=by, now=now, key=key) as held:
-        if held.again is None:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             need(contract.paper is None, _("签字的合同已经存过了。"))
-            held.save(contract, "contract_filed", paper=_keep(contract, paper, now))
+            held.save_with_entry(contract, "contract_filed", paper=_keep(contract, paper, now))
 
 
 def drop(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Void a draft, or an old contract that was entered by mistake and has no rent paid."""
     row = contract
-    with keeping(row.books, row, by=by, now=now, key=key) as held:
-        if held.again is not None or row.state == State.DROPPED:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay or row.state == State.DROPPED:
             return
         need(not row.amendments.filter(state=Amendment.State.APPLIED).exists(), _("会议变更过的合同不能作废。"))
         listed = row.ground in {Ground.BEFORE, Ground.HOUSEHOLDS} and not any(queries.paid(row).values())
@@ -250,16 +250,16 @@ def drop(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = 
             need_other_hands(row, by)
         row.state, row.why, row.next_due = State.DROPPED, why, None
         drop_pending(held, row, why)
-        held.save(row, "contract_dropped")
+        held.save_with_entry(row, "contract_dropped")
 
 
-def drop_pending(held: Held, row: Contract, why: str) -> bool:
+def drop_pending(held: BooksTransaction, row: Contract, why: str) -> bool:
     """Drop a contract's pending amendment; return whether there was one."""
     pending = queries.pending_amendment(row)
     if pending:
         pending.state, pending.dropped_why = Amendment.State.DROPPED, why[:120]
         pending.save()
-        held.enter(row.thread, "amendment_dropped", [pending], order=pending.order, why=why)
+        held.record_row_hashes(row.thread, "amendment_dropped", [pending], order=pending.order, why=why)
     return pending is not None
 
 
@@ -282,8 +282,8 @@ def end(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, ke
     Rent is owed up to that day, and backdating does not forgive rent that has fallen due.
     """
     row = contract
-    with keeping(row.books, row, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need_other_hands(row, by)
         was, agreed = row.ends_on, queries.agreed_end(row)
@@ -296,7 +296,7 @@ def end(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, ke
         )
         follow_rent(row, queries.paid(row))
         verb = "contract_ended" if was == agreed else "end_corrected"
-        held.save(row, verb, was=was.isoformat(), ends_on=on.isoformat(), why=why)
+        held.save_with_entry(row, verb, was=was.isoformat(), ends_on=on.isoformat(), why=why)
 
 
 def need_other_hands(row: Contract, by: Viewer) -> None:
@@ -323,8 +323,8 @@ def pay(
     One transfer is spread over the periods up to `through`; without that date, only if it pays each
     of them exactly.
     """
-    with keeping(contract.books, contract, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         unpaid = list(rent.unpaid(queries.dues(contract, due), queries.paid(contract)))
         listed = [one for one in unpaid if one.day <= (through or date.max)]
@@ -346,8 +346,8 @@ Payment = tuple[Contract, date, int, date, str, bytes | None]
 
 def pay_all(*, books: Books, payments: Sequence[Payment], by: Viewer, now: datetime, key: str = "") -> None:
     """Record several rent payments in one transaction, each against its own due date."""
-    with keeping(books, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(books, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         rows = books.contracts.select_related("thread").in_bulk({one[0].pk for one in payments})
         paid, sums = queries.paid_by_thread(books), []
@@ -380,7 +380,7 @@ def _need_room(row: Contract, paid: dict[date, int], due: date, fen: int) -> Non
 
 def counter(*, contract: Contract, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Reverse a rent payment that was recorded by mistake, so that the rent is owed again."""
-    with keeping(contract.books, contract, by=by, now=now):
+    with books_transaction(contract.books, contract, by=by, now=now):
         need_other_hands(contract, by)
         money.counter(contract.thread, line, why=why, by=by, now=now, key=key)
         paid = queries.paid(contract)

@@ -9,7 +9,7 @@ from django.utils import translation
 
 from mulin.apps.collective import board, households, motions, queries, wording
 from mulin.apps.collective.actions import amendments, payouts
-from mulin.apps.collective.actions.transaction import Held, keeping
+from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import Amendment, Contract, Payout, Stake
 from mulin.apps.collective.motions import Draft
 from mulin.apps.collective.rules import law
@@ -41,7 +41,7 @@ def adults(group: str, day: date) -> list[Member]:
     return [Member(row.person, row.name) for row in grown]
 
 
-def _next_meeting(held: Held, codes: tuple[str, ...]) -> Meeting:
+def _next_meeting(held: BooksTransaction, codes: tuple[str, ...]) -> Meeting:
     """Return a meeting with no notice posted and enough reading time left, or open a new undated one."""
     group, writer = held.books.group, held.writer
     coming = group.meetings.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
@@ -56,7 +56,7 @@ def _next_meeting(held: Held, codes: tuple[str, ...]) -> Meeting:
     )
 
 
-def _put(held: Held, row: Draft, codes: tuple[str, ...], title: str, purpose: str) -> Meeting:
+def _put(held: BooksTransaction, row: Draft, codes: tuple[str, ...], title: str, purpose: str) -> Meeting:
     """Add or update a draft's agenda item at the next suitable meeting and send its reading material."""
     meeting = _next_meeting(held, codes)
     how: dict[str, Any] = {"number": meeting.thread.number, "by": held.writer.by, "now": held.writer.now}
@@ -93,16 +93,16 @@ def _material(row: Draft, today: date) -> str:
 
 def propose(*, row: Draft, procedure: str, by: Viewer, now: datetime, key: str = "") -> Meeting:
     """Put a draft on the agenda of the next meeting of a type and publish its reading material."""
-    with keeping(row.books, row, by=by, now=now, key=key) as held:
-        if held.again is not None:
-            return Meeting.objects.get(thread__number=held.again)
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return Meeting.objects.get(thread__number=held.earlier_result)
         need(row.state == "draft", translation.gettext("只有草案才要交会议决定。"))
         need(procedure in motions.list_procedures(row), translation.gettext("请选一种会。"))
         title = row.thread.title
         if isinstance(row, Amendment):
             title += "：减免租金" if row.kind == Amendment.Kind.REMISSION else "：变更"
         meeting = _put(held, row, (procedure,), title, "decide")
-        held.made = meeting.thread.number
+        held.store_result(meeting.thread.number)
     return meeting
 
 
@@ -113,11 +113,11 @@ def propose_ending(*, now: datetime) -> None:
     if not soon.exists():  # as in nearly every tick
         return
     for row in queries.ending(soon.filter(books__group__ended_on=None), today).order_by("pk"):
-        with keeping(row.books, row, by=SYSTEM, now=now) as held:
+        with books_transaction(row.books, row, by=SYSTEM, now=now) as held:
             if row.proposed_on is None:
                 _put(held, row, motions.list_procedures(row), f"{row.what}快到期了，以后怎么办", "hear")
                 row.proposed_on = held.today
-                held.save(row, "contract_ending")
+                held.save_with_entry(row, "contract_ending")
 
 
 def _may_decide(meeting: Meeting, row: Draft) -> bool:
@@ -141,7 +141,7 @@ def _find_obstacle(row: Draft, event: ResolutionTookEffect) -> str:
     return "" if item.about == row.thread.number and announced else "agenda"
 
 
-def _bind(held: Held, row: Draft, event: ResolutionTookEffect) -> str:
+def _bind(held: BooksTransaction, row: Draft, event: ResolutionTookEffect) -> str:
     """Apply a resolution to a draft; return the key of the obstacle if that is impossible, else ""."""
     if isinstance(row, Amendment):
         with attempt() as tried:
@@ -155,7 +155,7 @@ def _bind(held: Held, row: Draft, event: ResolutionTookEffect) -> str:
         return ""
     if isinstance(row, Payout) and not payouts.share(held, row):
         return "no_stakes"
-    held.save(row, "allowed", resolution=event.number, own_motion=True)
+    held.save_with_entry(row, "allowed", resolution=event.number, own_motion=True)
     return ""
 
 
@@ -165,9 +165,9 @@ def on_took_effect(event: ResolutionTookEffect) -> None:
         row = motions.find_waiting(number)
         if row is None or row.thread.opened_at > event.passed_at:
             continue
-        with keeping(row.books, row, by=SYSTEM, now=event.at) as held:
+        with books_transaction(row.books, row, by=SYSTEM, now=event.at) as held:
             if row.state == "draft" and (obstacle := _find_obstacle(row, event) or _bind(held, row, event)):
-                held.enter(row.thread, "left_undecided", [], resolution=event.number, obstacle=obstacle)
+                held.record_row_hashes(row.thread, "left_undecided", [], resolution=event.number, obstacle=obstacle)
 
 
 def on_revoked(event: ResolutionRevoked) -> None:
@@ -178,11 +178,11 @@ def on_revoked(event: ResolutionRevoked) -> None:
     """
     for model in (Contract, Payout):
         for row in model.objects.filter(resolution=event.number).order_by("pk"):
-            with keeping(row.books, row, by=SYSTEM, now=event.at) as held:
+            with books_transaction(row.books, row, by=SYSTEM, now=event.at) as held:
                 row.revoked, row.in_force_on = True, None
                 if isinstance(row, Payout) and row.state == Payout.State.DECIDED:
                     payouts.take_back(held, row)
-                held.save(row, "disallowed", resolution=event.number)
+                held.save_with_entry(row, "disallowed", resolution=event.number)
     for amendment in Amendment.objects.filter(resolution=event.number).order_by("pk"):
-        with keeping(amendment.books, amendment, by=SYSTEM, now=event.at) as held:
+        with books_transaction(amendment.books, amendment, by=SYSTEM, now=event.at) as held:
             amendments.undo(held, amendment)

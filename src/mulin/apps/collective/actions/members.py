@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.collective import households
-from mulin.apps.collective.actions.transaction import Held, keeping
+from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.rules import law
 from mulin.apps.collective.rules.rent import DAY
@@ -122,8 +122,8 @@ def _choose_payees(books: Books, rows: Sequence[Stake]) -> None:
 
 def admit(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key: str = "") -> None:
     """Add people to a collective's list of members."""
-    with keeping(books, by=by, now=now, key=key) as held:
-        if held.again is not None or not rows:
+    with books_transaction(books, by=by, now=now, key=key) as held:
+        if held.is_replay or not rows:
             return
         people = Person.objects.filter(pk__in=[row.person_id for row in rows]).order_by("pk")
         # locked, because another village may be adding her
@@ -133,10 +133,10 @@ def admit(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key
             rolls.admit(books, row)
         _choose_payees(books, rows)
         Stake.objects.bulk_create(rows, batch_size=500)
-        held.enter(books.thread, "members_admitted", rows)
+        held.record_row_hashes(books.thread, "members_admitted", rows)
 
 
-def _tell(held: Held, row: Stake, text: str) -> None:
+def _tell(held: BooksTransaction, row: Stake, text: str) -> None:
     if row.person and row.person.left_on is None:
         said = f"{held.books.group.name}：{text}有异议请到服务台说。"
         drafts, about = [direct.to_person(row.person)], held.books.thread.number
@@ -158,7 +158,7 @@ def _list_own_rows(stake: Stake) -> list[Stake]:
     return list(rows if stake.person_id else rows.filter(name=stake.name, household=stake.household))
 
 
-def _tell_household(held: Held, stake: Stake, text: str) -> None:
+def _tell_household(held: BooksTransaction, stake: Stake, text: str) -> None:
     rows = held.books.stakes.filter(household=stake.household, ends_on=None).exclude(household="")
     for row in rows.exclude(pk=stake.pk).select_related("person").order_by("pk"):
         _tell(held, row, text)
@@ -166,21 +166,21 @@ def _tell_household(held: Held, stake: Stake, text: str) -> None:
 
 def keep_in_household(*, stake: Stake, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record a member's death where the charter leaves the stake to the household (死不减), without a vote."""
-    with keeping(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         _need_other_hands(stake, by)
         need(stake.ends_on is None and not stake.kind, CHANGED_ALREADY)
         need(stake.household, NO_HOUSEHOLD)
         need(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
         new = _carry_on(stake, on, why, kind=Stake.Kind.KEPT, payee=False, account="")
-        held.enter(held.books.thread, "stake_kept", [stake, new])
+        held.record_row_hashes(held.books.thread, "stake_kept", [stake, new])
 
 
 def set_household(*, stake: Stake, household: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Move a member into or out of a household and notify the member, whose money now has another payee."""
-    with keeping(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.again is not None or household == stake.household:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
+        if held.is_replay or household == stake.household:
             return
         _need_other_hands(stake, by)
         need(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于哪个人、哪一户，也没有账号。"))
@@ -191,25 +191,27 @@ def set_household(*, stake: Stake, household: str, by: Viewer, now: datetime, ke
         for row in rows:
             row.household, row.payee = household, bool(household) and payee is None and not stake.kind
             row.save()
-        held.enter(held.books.thread, "household_changed", rows)
+        held.record_row_hashes(held.books.thread, "household_changed", rows)
         _tell(held, stake, f"您的分红改由{payee.name}一并领取。" if payee else "您的分红改由本人领取。")
 
 
 def change(*, stake: Stake, shares: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Change a member's shares from tomorrow; never backdated, so that decided payouts are unaffected."""
-    with keeping(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         _need_other_hands(stake, by)
         need(stake.ends_on is None, CHANGED_ALREADY)
-        held.enter(held.books.thread, "stake_changed", [stake, _carry_on(stake, held.today, why, shares=shares)])
+        held.record_row_hashes(
+            held.books.thread, "stake_changed", [stake, _carry_on(stake, held.today, why, shares=shares)]
+        )
         _tell(held, stake, f"您的份额从 {costs.figure(stake.shares)} 股改为 {costs.figure(shares)} 股。")
 
 
 def end(*, stake: Stake, on: date, reason: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """End a membership on a given day, for a reason that the law or the charter allows."""
-    with keeping(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         _need_other_hands(stake, by)
         law.need_lawful_end(reason, why)
@@ -217,7 +219,7 @@ def end(*, stake: Stake, on: date, reason: str, why: str, by: Viewer, now: datet
         need(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
         stake.ends_on, stake.ended, stake.ended_why = on, reason, why
         stake.save()
-        held.enter(held.books.thread, "member_ended", [stake])
+        held.record_row_hashes(held.books.thread, "member_ended", [stake])
         if reason != "died":
             with translation.override("zh-hans"):
                 _tell(held, stake, f"您的成员身份终止了，原因是{law.ENDS[reason]}。")
@@ -228,8 +230,8 @@ def set_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: s
 
     The whole household is notified, because changing the account is how its money could be stolen.
     """
-    with keeping(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need(not stake.kind, _("集体股和已故成员的份额没有自己的账号。"))
         takes_over = bool(account and stake.household and stake.ends_on is None and not stake.payee)
@@ -243,7 +245,7 @@ def set_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: s
             for row in changed:
                 row.payee = row is stake
                 row.save(update_fields=["payee"])
-        held.enter(held.books.thread, "account_changed", changed)
+        held.record_row_hashes(held.books.thread, "account_changed", changed)
         _tell(held, stake, f"您领分红的账号改为尾号 {account[-4:]}。" if account else "您领分红的账号删掉了。")
         if stake.payee and account:
             _tell_household(held, stake, f"您这一户的分红改由{stake.name}领，账号尾号 {account[-4:]}。")
@@ -251,7 +253,7 @@ def set_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: s
 
 def remove(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) -> list[Stake]:
     """Delete stakes entered by mistake; return those kept because they were posted, changed or paid."""
-    with keeping(books, by=by, now=now) as held:
+    with books_transaction(books, by=by, now=now) as held:
         posted = " ".join(
             books.statements.filter(kind="members").exclude(posted_on=None).values_list("content", flat=True)
         )
@@ -259,14 +261,14 @@ def remove(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) ->
         earlier = set(books.stakes.exclude(ended="").values_list("name", flat=True))
         stay = [row for row in rows if row.pk in paid or row.name in earlier or row.uuid.hex in posted]
         if free := [row for row in rows if row not in stay]:
-            held.enter(books.thread, "list_undone", [], free)
+            held.record_row_hashes(books.thread, "list_undone", [], free)
             Stake.objects.filter(pk__in=[row.pk for row in free]).delete()
     return stay
 
 
 def strike(*, stake: Stake, by: Viewer, now: datetime) -> None:
     """Remove one member entered by mistake and notify the member, since this needs no lawful reason."""
-    with keeping(stake.books, by=by, now=now) as held:
+    with books_transaction(stake.books, by=by, now=now) as held:
         stays = remove(books=held.books, rows=[stake], by=by, now=now)
         need(not stays, _("这一位已经公示过、分过钱或者改过份额，不能当作登记错了去掉。"))
         _tell(held, stake, "您的名字当作登记错了，从成员名单上去掉了。")

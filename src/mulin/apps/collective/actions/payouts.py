@@ -10,7 +10,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective import board, households, queries
-from mulin.apps.collective.actions.transaction import Held, keeping
+from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import RETURNED, SHARED, Books, Payout, Portion, Stake
 from mulin.apps.collective.rules import sharing
 from mulin.apps.collective.wording import day, yuan
@@ -47,9 +47,9 @@ def plan(
     key: str = "",
 ) -> Payout:
     """Create a payout plan for at most the account's balance less the amounts reserved by other plans."""
-    with keeping(books, by=by, now=now, key=key) as held:
-        if held.again is not None:
-            return books.payouts.get(thread__number=held.again)
+    with books_transaction(books, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return books.payouts.get(thread__number=held.earlier_result)
         need(queries.on(_holding(books), held.today).exists(), _("还没有登记成员和份额，没法分配。"))
         need(reserve + welfare < fen, _("提留以后没有剩下可分的了。"))
         need(pay_on >= held.today, _("打算发放的日子不能在过去。"))
@@ -57,12 +57,12 @@ def plan(
         left = board.account(books, held.today, held.today)["closing"] - waiting
         need(fen <= left, _("账上的结余除去别的方案，只有 %(left)s。") % {"left": yuan(left)})
         row = Payout(books=books, title=title, fen=fen, reserve=reserve, welfare=welfare, pay_on=pay_on, source=source)
-        row.thread = held.open("payout", f"{books.group.name}{title}", row.state)
-        held.save(row, "payout_planned")
+        row.thread = held.open_thread("payout", f"{books.group.name}{title}", row.state)
+        held.save_with_entry(row, "payout_planned")
     return row
 
 
-def _tell(held: Held, row: Payout, text: str, news: str) -> None:
+def _tell(held: BooksTransaction, row: Payout, text: str, news: str) -> None:
     """Notify a payout's recipients, omitting amounts because a go-between may read the message aloud."""
     living = row.portions.filter(stake__person__left_on=None).select_related("stake__person")
     drafts = [direct.to_person(one.stake.person) for one in living.order_by("pk") if one.stake.person]
@@ -70,7 +70,7 @@ def _tell(held: Held, row: Payout, text: str, news: str) -> None:
     notifications.tell(app=direct.APP, about=about, text=text, drafts=drafts, now=held.writer.now, details=details)
 
 
-def share(held: Held, row: Payout) -> bool:
+def share(held: BooksTransaction, row: Payout) -> bool:
     """Create the portions of an approved plan; return False if no member has shares. The caller saves it."""
     decided = row.decided_on or held.today
     stakes = list(queries.on(held.books.stakes.filter(shares__gt=0), decided).order_by("pk"))
@@ -87,7 +87,7 @@ def share(held: Held, row: Payout) -> bool:
     return True
 
 
-def take_back(held: Held, row: Payout) -> None:
+def take_back(held: BooksTransaction, row: Payout) -> None:
     """Stop further payment of a plan whose resolution was revoked. The caller saves the plan."""
     if row.paid:
         row.state = State.PAID
@@ -120,8 +120,8 @@ def pay(
 ) -> None:
     """Record payment to all unpaid households, except those in `without`, as one line of the account."""
     row = payout
-    with keeping(row.books, row, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need(row.state == State.DECIDED, _("决议生效以后才能发，而且只发一次。"))
         since = row.in_force_on or on
@@ -134,7 +134,7 @@ def pay(
         line = money.Sum(SHARED, owed - row.unpaid, on, incoming=False, what=row.title, receipt=receipt)
         money.record(row.thread, [line], by=by, now=now)
         row.pay_on = on
-        held.save(row, "payout_paid", **({"unpaid": row.unpaid} if left else {}))
+        held.save_with_entry(row, "payout_paid", **({"unpaid": row.unpaid} if left else {}))
 
 
 def take_return(
@@ -142,8 +142,8 @@ def take_return(
 ) -> None:
     """Record that some households' payments came back, as when a bank rejects an account, and are owed again."""
     row = payout
-    with keeping(row.books, row, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         listed = households.list_payments(row) if row.paid else []
         back = [one for one in listed if one.key in payments and not one.portions[0].unpaid]
@@ -155,19 +155,19 @@ def take_return(
         _mark_unpaid(row, [*back, *(one for one in listed if one.portions[0].unpaid)])
         if row.revoked:
             take_back(held, row)
-        held.save(row, "payout_returned", fen=line.fen, why=why)
+        held.save_with_entry(row, "payout_returned", fen=line.fen, why=why)
 
 
 def withdraw(*, payout: Payout, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Drop an undecided payout plan, or reverse a plan's payments that were recorded by mistake."""
     row = payout
-    with keeping(row.books, row, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need(row.state in {State.DRAFT, State.PAID} or row.unpaid, _("定了的方案，要撤销决议才能不发。"))
         if row.state == State.DRAFT:
             row.state, row.why = State.DROPPED, why
-            held.save(row, "payout_dropped")
+            held.save_with_entry(row, "payout_dropped")
             return
         for line in money.standing(money.lines(row.thread)):
             money.counter(row.thread, str(line.uuid), why=why, by=by, now=now)
@@ -175,4 +175,4 @@ def withdraw(*, payout: Payout, why: str, by: Viewer, now: datetime, key: str = 
         row.state = State.DECIDED
         if row.revoked:
             take_back(held, row)
-        held.save(row, "payout_unpaid")
+        held.save_with_entry(row, "payout_unpaid")

@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.actions.contracts import Ground, State, drop_pending, follow_rent, need_other_hands
-from mulin.apps.collective.actions.transaction import keeping
+from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import REFUND, Contract
 from mulin.apps.collective.rules import law, rent
 from mulin.apps.collective.wording import yuan
@@ -20,8 +20,8 @@ from mulin.core.refusals import need
 def call_off(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that a signed contract was cancelled before it began. No rent is due and its assets are free."""
     row = contract
-    with keeping(row.books, row, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need_other_hands(row, by)
         need(row.state == State.SIGNED and on < row.starts_on, _("已经起租的合同，请用“提前终止”。"))
@@ -29,14 +29,14 @@ def call_off(*, contract: Contract, on: date, why: str, by: Viewer, now: datetim
         need(row.starts_on > rent.public_by(held.today), _("起租已经一个月以上，租金要经会议减免。"))
         row.state, row.why, row.called_off_on, row.next_due = State.DROPPED, why, on, None
         drop_pending(held, row, why)
-        held.save(row, "contract_called_off", on=on.isoformat(), why=why)
+        held.save_with_entry(row, "contract_called_off", on=on.isoformat(), why=why)
 
 
 def set_arrears(*, contract: Contract, fen: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Set a contract's arrears from the old books. After a week, lowering them needs a remission."""
     row = contract
-    with keeping(row.books, row, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need_other_hands(row, by)
         need(row.earns and row.ground == Ground.BEFORE, _("只有建账以前签的合同才有旧欠。"))
@@ -46,7 +46,7 @@ def set_arrears(*, contract: Contract, fen: int, why: str, by: Viewer, now: date
         fresh = (held.today - row.arrears_on).days <= law.MISTAKE_DAYS
         need(fen > was or fresh, _("旧欠登记已经超过一周，要少收须经会议减免。"))
         follow_rent(row, queries.paid(row))
-        held.save(row, "arrears_set", was=was, fen=fen, why=why)
+        held.save_with_entry(row, "arrears_set", was=was, fen=fen, why=why)
 
 
 def refund(
@@ -61,8 +61,8 @@ def refund(
     key: str = "",
 ) -> None:
     """Record a refund of overpaid rent, latest period first. Rent that is still due cannot be refunded."""
-    with keeping(contract.books, contract, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need_other_hands(contract, by)
         over = rent.overpaid(queries.dues(contract), queries.paid(contract))

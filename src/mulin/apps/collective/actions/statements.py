@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.collective import board, queries
-from mulin.apps.collective.actions.transaction import Held, keeping
+from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import Books, LocalRule, Statement
 from mulin.apps.collective.rules import rent
 from mulin.core.gate import Viewer
@@ -19,20 +19,20 @@ from mulin.core.records.models import Attachment
 from mulin.core.refusals import need
 
 
-def _freeze(held: Held, row: Statement, title: str) -> Statement:
+def _freeze(held: BooksTransaction, row: Statement, title: str) -> Statement:
     """Save a new statement, or return the existing one with identical content."""
     same = held.books.statements.filter(kind=row.kind, content=row.content, upto=row.upto).first()
     if same is not None:
         return same
     row.books = held.books
-    row.thread = held.open("statement", f"{held.books.group.name}{title}", "made")
-    held.save(row, "statement_made", sha256=row.sha256)
+    row.thread = held.open_thread("statement", f"{held.books.group.name}{title}", "made")
+    held.save_with_entry(row, "statement_made", sha256=row.sha256)
     return row
 
 
 def of_account(*, books: Books, first: date, last: date, by: Viewer, now: datetime) -> Statement:
     """Freeze a statement of a period's accounts, with today's assets and contracts."""
-    with keeping(books, by=by, now=now) as held:
+    with books_transaction(books, by=by, now=now) as held:
         need(first <= last <= held.today, _("请选公布哪一段时间的账。"))
         row = Statement(
             kind=Statement.Kind.ACCOUNT,
@@ -46,7 +46,7 @@ def of_account(*, books: Books, first: date, last: date, by: Viewer, now: dateti
 
 def of_members(*, books: Books, by: Viewer, now: datetime) -> Statement:
     """Freeze today's member list as stake uuids; the names are filled in when the list is printed."""
-    with keeping(books, by=by, now=now) as held:
+    with books_transaction(books, by=by, now=now) as held:
         rows = list(queries.on(books.stakes.all(), held.today).order_by("pk"))
         need(rows, _("还没有登记成员。"))
         content = {
@@ -63,8 +63,8 @@ def of_members(*, books: Books, by: Viewer, now: datetime) -> Statement:
 def post(*, statement: Statement, on: date, where: str, photo: bytes, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that a statement was posted, which starts the objection period. Member list photos are private."""
     row, books = statement, statement.books
-    with keeping(books, row, by=by, now=now, key=key) as held:
-        if held.again is not None:
+    with books_transaction(books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need(row.posted_on is None, _("已经记过张贴了。"))
         need(local_day(row.thread.opened_at) <= on <= held.today, _("张贴的日子不能早于打印，也不能在将来。"))
@@ -74,10 +74,10 @@ def post(*, statement: Statement, on: date, where: str, photo: bytes, by: Viewer
         row.posted_on, row.where = on, where
         row.objections_on = on + timedelta(days=LocalRule.on(on).objection_days)
         row.thread.state = "posted"
-        held.save(row, "statement_posted", sha256=row.sha256, photo=row.photo.sha256)
+        held.save_with_entry(row, "statement_posted", sha256=row.sha256, photo=row.photo.sha256)
         posted, was = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None), books.next_on
         # Periods may be posted out of order: skip every period that a posted statement already covers.
         while posted.filter(first__lte=rent.period(books.next_on, books.months)[0], last__gte=books.next_on).exists():
             books.next_on = rent.period(books.next_on + rent.DAY, books.months)[1]
         if books.next_on != was:
-            held.save(books, "books_posted")
+            held.save_with_entry(books, "books_posted")

@@ -12,63 +12,65 @@ from mulin.apps.collective.models import Books, Entered
 from mulin.apps.collective.policies import VERB
 from mulin.core.gate import Viewer
 from mulin.core.places.permission import need_at
-from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.transaction import ActionTransaction, action_transaction
+from mulin.core.records.writing import Writer
 
 
 @dataclass
-class Held:
-    """Books locked by the current transaction. `again` is the stored result if the form token is a replay."""
+class BooksTransaction(ActionTransaction):
+    """Locked books; a replayed form gets the number of the last thread that its first submission opened."""
 
-    writer: Writer
     books: Books
-    again: str | None = None
-    made: str = ""
 
     @property
     def today(self) -> date:
         """Return the local date of the action."""
         return local_day(self.writer.now)
 
-    def open(self, kind: str, title: str, state: str) -> Thread:
+    def open_thread(self, kind: str, title: str, state: str) -> Thread:
         """Open a public thread held by the group."""
-        return self.open_many(kind, [(title, state)])[0]
+        return self.open_threads(kind, [(title, state)])[0]
 
-    def open_many(self, kind: str, faces: Iterable[tuple[str, str]]) -> list[Thread]:
+    def open_threads(self, kind: str, faces: Iterable[tuple[str, str]]) -> list[Thread]:
         """Open one public thread of the group for each (title, state) pair."""
         group = self.books.group
         alike = {"kind": kind, "place_path": group.place_path, "holder": group.name, "holder_ref": str(group.uuid)}
         threads = [Thread(title=title[:200], state=state, public=True, **alike) for title, state in faces]
         if threads:
             self.writer.open_many(threads, place_code=group.place_path.split("/")[1], year=self.today.year)
-            self.made = threads[-1].number
+            self.store_result(threads[-1].number)
         return threads
 
-    def enter(
+    def record_row_hashes(
         self, thread: Thread, verb: str, rows: Iterable[Entered], gone: Iterable[Entered] = (), **more: Any
     ) -> None:
         """Write a register entry with the hashes of saved rows; a deleted row (`gone`) gets an empty hash."""
         hashes = {str(row.uuid): row.digest() for row in rows} | {str(row.uuid): "" for row in gone}
         self.writer.entry(thread, verb, {"rows": hashes, **more})
 
-    def save(self, row: Any, verb: str, **more: Any) -> None:
+    def save_with_entry(self, row: Any, verb: str, **more: Any) -> None:
         """Save a row that has its own thread, record its hash in the register and update the thread's state."""
         row.save()
-        self.enter(row.thread, verb, [row], **more)
+        self.record_row_hashes(row.thread, verb, [row], **more)
         self.writer.face(row.thread, state=getattr(row, "state", row.thread.state))
 
 
 @contextmanager
-def keeping(books: Books, *rows: Entered, by: Viewer, now: datetime, key: str = "") -> Iterator[Held]:
-    """Check permission, lock the books for one action, and reload them and `rows` under the lock."""
-    need_at(by, VERB, books.place_path)
-    with writing(by=by, now=now) as writer:
+def books_transaction(
+    books: Books, *rows: Entered, by: Viewer, now: datetime, key: str = ""
+) -> Iterator[BooksTransaction]:
+    """Lock the books for somebody who keeps them, and reload them and `rows` under the lock."""
+
+    def lock(writer: Writer) -> BooksTransaction:
         books.refresh_from_db(fields=["months", "next_on"], from_queryset=Books.objects.select_for_update(no_key=True))
+        return BooksTransaction(writer, books)
+
+    def authorize(held: BooksTransaction) -> None:
+        need_at(by, VERB, held.books.place_path)
+
+    with action_transaction(lock, authorize, by=by, now=now, key=key, default_result="") as held:
         for row in rows:
             row.refresh_from_db()
-        held = Held(writer, books, idempotency.claim(key, now=now))
         yield held
-        if held.again is None:
-            idempotency.settle(key, held.made)
