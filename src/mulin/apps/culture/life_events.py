@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import date_notices, places, restoring
-from mulin.apps.culture.actions.holding import Held, holding, name_leader_vacancy, spoken
+from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, name_leader_vacancy, spoken
 from mulin.apps.culture.models import Activity, Association, Occasion, Presence, SignUp
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries.activities import ACTIVE
@@ -47,7 +47,7 @@ def _end_sign_ups(work: Departing) -> None:
     """
     hers = find_coming(work.now).filter(person=work.person).select_related("activity__thread", "occasion")
     for row in hers.order_by("activity", "pk"):
-        with holding(row.activity.number, SYSTEM, work.now) as held:
+        with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
             activity = held.activity
             offered = activity.sign_ups.filter(state=State.OFFERED).order_by("pk").values_list("pk", flat=True)
             # The offers already open are remembered so that an undo withdraws only the later ones.
@@ -76,7 +76,7 @@ def _restore_sign_ups(work: Undoing) -> None:
             continue
         twin = row.activity.sign_ups.filter(person=row.person, occasion=row.occasion, state__in=ACTIVE)
         dates = row.activity.occasions.filter(ends_at__gt=work.now)
-        with holding(row.activity.number, SYSTEM, work.now) as held:
+        with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
             if work.mistake and not twin.exists():
                 if (dates.filter(pk=row.occasion_id) if row.occasion_id else dates).exists():
                     restoring.restore(held, row, state, since=work.since, offered=offered)
@@ -88,13 +88,15 @@ def _restore_sign_ups(work: Undoing) -> None:
             date_notices.drop_unconcerned(held, [row.person])
 
 
-def _report_restored(work: Undoing, held: Held, row: SignUp, before: str) -> None:
+def _report_restored(work: Undoing, held: ActivityTransaction, row: SignUp, before: str) -> None:
     """Tell the worker and the person if a restored sign-up differs from what it was before."""
     said, text = {"title": held.activity.title}, ""
     if row.state == State.GONE:
         work.replaced.add(str(row.uuid))
         work.say(_("“%(title)s”的报名没有恢复：这期间已经满员或者办过了。") % said)
-        text = "因为登记出错，您的报名被取消，现在已经满员了，对不起。" if held.ahead().exists() else ""
+        text = (
+            "因为登记出错，您的报名被取消，现在已经满员了，对不起。" if held.list_upcoming_occasions().exists() else ""
+        )
     elif row.state == State.WAITING and row.rank == SignUp.FIRST_IN_LINE and before != State.WAITING:
         work.say(_("“%(title)s”的名额这期间给了别人。本人排在候补第一位，会通知本人；也可以增加名额。") % said)
         text = "因为登记出错，您的名额给了别人，对不起。您排在候补第一位，一有空位就通知您。"
@@ -106,7 +108,7 @@ def _report_restored(work: Undoing, held: Held, row: SignUp, before: str) -> Non
     if row.state != State.OFFERED and (text or row.state == State.GONE):
         personal.withdraw([places.about(row)], now=work.now)
     if text:
-        held.tell([(row.person, places.about(row), text)])
+        held.notify_people([(row.person, places.about(row), text)])
 
 
 def _end_leading(work: Departing) -> None:
@@ -159,7 +161,7 @@ def offer_freed_places(work: Merging) -> None:
     """Offer the places that a merge has freed to the next people on the waiting list."""
     coming = find_coming(work.now).filter(person=work.kept, activity__places__isnull=False)
     for number in sorted(set(coming.values_list("activity__thread__number", flat=True))):
-        with holding(number, SYSTEM, work.now) as held:
+        with activity_transaction(number, by=SYSTEM, now=work.now) as held:
             places.catch_up(held)
 
 
@@ -170,7 +172,7 @@ def fit_parted(work: Merging) -> None:
     for row in sorted(rows, key=_rank):
         if firsts.setdefault((row.activity_id, row.occasion_id), row) is row:
             continue
-        with holding(row.activity.number, SYSTEM, work.now) as held:
+        with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
             SignUp.objects.filter(pk=row.pk).update(state=State.GONE)
             restoring.restore(held, row, row.state, since=work.since or work.now)
             places.catch_up(held)

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.culture.actions import places, signing
-from mulin.apps.culture.actions.holding import Held, holding, spoken
+from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, spoken
 from mulin.apps.culture.actions.placed_notices import tell_placed
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import lists, unchecked
@@ -27,7 +27,6 @@ from mulin.core.access import tokens
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import guests
 from mulin.core.people.models import Consent, Purpose
-from mulin.core.records import idempotency
 from mulin.core.refusals import need
 
 Stage, State = Activity.Stage, SignUp.State
@@ -53,7 +52,7 @@ def find_by_receipt(number: str, receipt: Receipt) -> SignUp | None:
     return row if row and any(constant_time_compare(row.secret_mac, mac) for mac in macs) else None
 
 
-def choose_state(held: Held, shift: Occasion | None) -> str:
+def choose_state(held: ActivityTransaction, shift: Occasion | None) -> str:
     """Return the state that one more sign-up for the activity or shift would get now."""
     activity = held.activity
     if shift or activity.places is None:
@@ -65,27 +64,27 @@ def choose_state(held: Held, shift: Occasion | None) -> str:
     return State.IN if activity.stage != Stage.CLOSED and lists.free(activity) > 0 else State.WAITING
 
 
-def end_pending(held: Held, row: SignUp, state: str) -> None:
+def end_pending(held: ActivityTransaction, row: SignUp, state: str) -> None:
     """Set a pending sign-up's state, and notify the person if the state decides whether she can come."""
     row.state = state
     row.save(update_fields=["state"])
     if state == State.FULL:
-        held.tell([(row.person, places.about(row), "核对到您的时候已经满了，没有报上，对不起。")])
+        held.notify_people([(row.person, places.about(row), "核对到您的时候已经满了，没有报上，对不起。")])
     elif row.occasion:
-        held.tell([(row.person, places.about(row), f"报上了，请{spoken(row.occasion.starts_at)}来帮忙。")])
+        held.notify_people([(row.person, places.about(row), f"报上了，请{spoken(row.occasion.starts_at)}来帮忙。")])
     elif state == State.IN and held.activity.stage == Stage.DRAWN:
-        held.tell([(row.person, places.about(row), f"还有空位，报名号{row.code}有名额了。")])
+        held.notify_people([(row.person, places.about(row), f"还有空位，报名号{row.code}有名额了。")])
     elif state == State.IN:
         tell_placed(held, [row])
 
 
-def _has_allowance(held: Held, shift: Occasion | None) -> bool:
+def _has_allowance(held: ActivityTransaction, shift: Occasion | None) -> bool:
     limit = unchecked.find_limit(held.activity, shift, held.writer.now)
     counting = held.activity.sign_ups.filter(occasion=shift, unchecked=True, state__in=ACTIVE)
     return limit is None or counting.count() < limit
 
 
-def admit_pending(held: Held, shift: Occasion | None) -> None:
+def admit_pending(held: ActivityTransaction, shift: Occasion | None) -> None:
     """Activate a list's earliest pending sign-ups, up to the limit on unchecked sign-ups."""
     rows = unchecked.list_unchecked(held.writer.now).filter(activity=held.activity, occasion=shift, state=State.PENDING)
     for row in rows.select_related("person", "occasion"):
@@ -94,13 +93,13 @@ def admit_pending(held: Held, shift: Occasion | None) -> None:
         end_pending(held, row, state)
 
 
-def _check_open(held: Held, shift: Occasion | None) -> None:
+def _check_open(held: ActivityTransaction, shift: Occasion | None) -> None:
     if shift:
         need(not shift.cancelled, _("这一场取消了。"))
         need(held.writer.now < shift.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
     else:
         need(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
-        need(held.ahead().exists(), _("这个活动已经办完或者取消了。"))
+        need(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
     waiting = unchecked.list_unchecked(held.writer.now).filter(activity=held.activity, occasion=shift)
     need(waiting.count() < MOST_UNCHECKED, _("等社区核对的报名太多了。请打电话或者到窗口报名。"))
 
@@ -116,10 +115,10 @@ def sign_up(
     token = tokens.mac("sign-up-form", f"{key or secrets.token_hex()}\n{number}\n{order}\n{name}\n{phone}")
     # Derived from the token, so a repeated submission gets the same receipt although only its MAC is stored.
     secret = canon.code(tokens.mac("sign-up-secret", token), 8, 4)
-    with holding(number, by, now, token, anybody=True) as held:
-        if held.earlier is not None:
-            return Receipt(held.earlier, secret)
-        activity, shift = held.activity, None if order is None else held.occasion(order)
+    with activity_transaction(number, by=by, now=now, key=token, check_permission=False) as held:
+        if held.earlier_result is not None:
+            return Receipt(held.earlier_result, secret)
+        activity, shift = held.activity, None if order is None else held.get_occasion(order)
         need(door.strip() and len(door) <= LONGEST_DOOR and phone.strip(), _("请写上门牌和电话。"))
         _check_open(held, shift)
         places.catch_up(held)
@@ -145,7 +144,7 @@ def sign_up(
             signed_at=now,
             recorded_by=by.ref,
         )
-        idempotency.settle(token, receipt.code)
+        held.store_result(receipt.code)
     return receipt
 
 
@@ -157,7 +156,7 @@ def _open(number: str, receipt: Receipt) -> SignUp:
 
 def accept(*, number: str, receipt: Receipt, by: Viewer, now: datetime) -> None:
     """Accept the place offered to the sign-up that a receipt identifies."""
-    with holding(number, by, now, anybody=True):
+    with activity_transaction(number, by=by, now=now, check_permission=False):
         row = _open(number, receipt)
         need(row.state != State.PENDING, _("还没有轮到这个报名号。"))
         signing.accept(number=number, code=row.code, by=SYSTEM, now=now)
@@ -165,9 +164,9 @@ def accept(*, number: str, receipt: Receipt, by: Viewer, now: datetime) -> None:
 
 def give_back(*, number: str, receipt: Receipt, by: Viewer, now: datetime) -> None:
     """Cancel the sign-up or shift that a receipt identifies, and admit pending sign-ups."""
-    with holding(number, by, now, anybody=True):
+    with activity_transaction(number, by=by, now=now, check_permission=False):
         row = _open(number, receipt)
         SignUp.objects.filter(pk=row.pk, state=State.PENDING).update(state=State.GONE)
         signing.give_back(number=number, code=row.code, by=SYSTEM, now=now)
-    with holding(number, SYSTEM, now) as held:  # anew, because leaving may have moved the list on
+    with activity_transaction(number, by=SYSTEM, now=now) as held:  # anew, because leaving may have moved the list on
         admit_pending(held, row.occasion)

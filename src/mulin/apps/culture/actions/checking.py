@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import cardless, paper_sign_ups, places
 from mulin.apps.culture.actions.date_notices import drop_unconcerned
-from mulin.apps.culture.actions.holding import Held, holding
+from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction
 from mulin.apps.culture.models import SignUp
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import unchecked
@@ -33,7 +33,7 @@ def may_check(viewer: Viewer, place_path: str) -> bool:
     return viewer.can(VERB, place_path) and viewer.can("people.edit", place_path)
 
 
-def _end(held: Held, row: SignUp, state: str) -> None:
+def _end(held: ActivityTransaction, row: SignUp, state: str) -> None:
     row.state, row.lost, row.untold = state, False, False
     row.save(update_fields=["state", "lost", "untold"])
     personal.withdraw([places.about(row)], now=held.writer.now)
@@ -49,7 +49,7 @@ def _find_known_guest(guest: Person) -> Person:
     return next((one for one in known if phone.digits(one.phone) == phone.digits(guest.phone)), guest)
 
 
-def _drop_double(held: Held, row: SignUp, person: Person) -> None:
+def _drop_double(held: ActivityTransaction, row: SignUp, person: Person) -> None:
     """Of one person's two sign-ups, keep the earlier one, not the one with the better draw.
 
     What a person got with her card or from a worker is never lost to a sign-up that anybody could have
@@ -63,7 +63,7 @@ def _drop_double(held: Held, row: SignUp, person: Person) -> None:
         availability.need_free([availability.Span(person.pk, shift.starts_at, shift.ends_at)])
 
 
-def _confirm(held: Held, row: SignUp, guest: Person, resident: Person | None) -> None:
+def _confirm(held: ActivityTransaction, row: SignUp, guest: Person, resident: Person | None) -> None:
     by, now = held.writer.by, held.writer.now
     person = resident or _find_known_guest(guest)
     need(not person.left_on, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
@@ -88,7 +88,7 @@ def check(*, number: str, answers: Mapping[UUID, Answer], by: Viewer, now: datet
 
     A person who signed up in time and is confirmed on the closing day still joins the draw.
     """
-    with holding(number, by, now) as held:
+    with activity_transaction(number, by=by, now=now) as held:
         if not may_check(by, held.activity.place_path):
             raise Http404
         places.catch_up(held)

@@ -8,7 +8,7 @@ from django.db.models import Min
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import places
-from mulin.apps.culture.actions.holding import Held, holding, spoken
+from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, spoken
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.rules import window
 from mulin.core.gate import Viewer
@@ -21,14 +21,14 @@ from mulin.core.refusals import need
 LEAST = timedelta(hours=1)
 
 
-def _move_end(held: Held, closes_at: datetime) -> None:
+def _move_end(held: ActivityTransaction, closes_at: datetime) -> None:
     activity = held.activity
     activity.closes_at = activity.look_at = closes_at
     activity.save(update_fields=["closes_at", "look_at"])
     held.writer.entry(activity.thread, "sign_up_end_moved", {"closes": stamp(closes_at)})
 
 
-def bring_forward(held: Held, starts: datetime) -> None:
+def bring_forward(held: ActivityTransaction, starts: datetime) -> None:
     """Move the sign-up deadline to before a new first date, if enough time is left."""
     activity, now = held.activity, held.writer.now
     if activity.stage != Activity.Stage.OPEN or not activity.closes_at:
@@ -45,8 +45,8 @@ def change(*, number: str, closes_at: datetime, by: Viewer, now: datetime, key: 
 
     A closed list stays closed, because its hash is in the register.
     """
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         activity = held.activity
         places.catch_up(held)

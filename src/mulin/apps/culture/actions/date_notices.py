@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from django.db.models import Q
 from django.urls import reverse
 
-from mulin.apps.culture.actions.holding import Held, name_leader_vacancy
+from mulin.apps.culture.actions.holding import ActivityTransaction, name_leader_vacancy
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.groups.models import Membership, Office
@@ -72,11 +72,13 @@ def _list_closed_rooms(activity: Activity) -> tuple[str, ...]:
     return tuple(Facility.objects.filter(uuid__in=rooms).values_list("name", flat=True)) if rooms else ()
 
 
-def announce_dates(held: Held, changed: Sequence[tuple[Occasion, Slot | None]]) -> None:
+def announce_dates(held: ActivityTransaction, changed: Sequence[tuple[Occasion, Slot | None]]) -> None:
     """Notify everybody concerned about saved occasions, each given with its previous time and place."""
     activity = held.activity
     link = reverse("culture:activity", args=[activity.number])
-    subject = Subject(activity.number, STYLE, activity.title, link, nothing_left=not held.ahead().exists())
+    subject = Subject(
+        activity.number, STYLE, activity.title, link, nothing_left=not held.list_upcoming_occasions().exists()
+    )
     everybody, helpers = find_concerned(activity, held.writer.now)
     warned = _list_closed_rooms(activity)
     changes = {
@@ -97,21 +99,21 @@ def word_vacancy(title: str) -> str:
     return f"“{title}”：老师或带队人不能再来了，社区正在找人接替。时间地点有变会另行通知。"
 
 
-def announce_leader(held: Held, former_title: str) -> None:
+def announce_leader(held: ActivityTransaction, former_title: str) -> None:
     """Tell those on the list that it has another leader, whose name is not public, in place of earlier such news."""
     activity, now = held.activity, held.writer.now
     about = watching.reference(name_leader_vacancy(activity))
     personal.withdraw([about], now=now)
-    if activity.leader is None or not held.ahead().exists():
+    if activity.leader is None or not held.list_upcoming_occasions().exists():
         return
     listed = activity.sign_ups.filter(Q(occasion=None) | Q(occasion__ends_at__gt=now), state__in=ACTIVE)
     people = Person.with_guests.filter(pk__in=listed.values("person")).exclude(pk=activity.leader.pk).order_by("pk")
     sought = Notification.objects.filter(person__in=listed.values("person"), text=word_vacancy(former_title))
     hearing.lapse_waiting(sought, now)
-    held.tell((person, about, "老师或带队人有调整，已经安排好了。") for person in people)
+    held.notify_people((person, about, "老师或带队人有调整，已经安排好了。") for person in people)
 
 
-def drop_unconcerned(held: Held, people: Collection[Person | None]) -> None:
+def drop_unconcerned(held: ActivityTransaction, people: Collection[Person | None]) -> None:
     """Drop the unsent date notifications of people who no longer take part in the activity."""
     if not appointments.list_waiting([held.activity.number]).exists():
         return

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import closing
 from mulin.apps.culture.actions.date_notices import announce_dates, get_slot
-from mulin.apps.culture.actions.holding import CANCELLED, PLANNED, Held, holding, spoken
+from mulin.apps.culture.actions.holding import CANCELLED, PLANNED, ActivityTransaction, activity_transaction, spoken
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries.activities import family
 from mulin.core.gate import Viewer
@@ -94,7 +94,7 @@ def _need_room(activity: Activity, when: Sequence[When], others: Sequence[Occasi
             bookings.need_free(wanted, instead_of=whole, seats=activity.places or 0)
 
 
-def put_down(held: Held, when: Sequence[When], *, first: int) -> list[list[Any]]:
+def put_down(held: ActivityTransaction, when: Sequence[When], *, first: int) -> list[list[Any]]:
     """Validate and create occasions; return their data for the register entry."""
     activity, now = held.activity, held.writer.now
     need(first + len(when) - 1 <= MOST, _("一个活动最多排 %(n)s 场，请另开一期。") % {"n": MOST})
@@ -117,7 +117,7 @@ def put_down(held: Held, when: Sequence[When], *, first: int) -> list[list[Any]]
     return [facts(row) for row in rows]
 
 
-def _settle(held: Held) -> None:
+def _settle(held: ActivityTransaction) -> None:
     """Mark an activity as cancelled if no date is left, or as planned if a date is still to come."""
     activity = held.activity
     state = activity.thread.state
@@ -134,8 +134,8 @@ def _settle(held: Held) -> None:
 
 def add(*, number: str, when: Sequence[When], by: Viewer, now: datetime, key: str = "") -> None:
     """Add dates to an activity and notify the people concerned."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need(when, _("请写哪一天、几点到几点。"))
         closing.bring_forward(held, min(one.starts for one in when))
@@ -146,7 +146,7 @@ def add(*, number: str, when: Sequence[When], by: Viewer, now: datetime, key: st
         announce_dates(held, [(row, None) for row in added])
 
 
-def _release_helpers(held: Held, row: Occasion) -> list[SignUp]:
+def _release_helpers(held: ActivityTransaction, row: Occasion) -> list[SignUp]:
     """Remove and return the helpers who have another appointment at the occasion's new time."""
     helpers = list(row.helpers.filter(state=SignUp.State.IN, person__isnull=False).select_related("person"))
     taken = availability.spans([one.person_id for one in helpers if one.person_id], row.starts_at, row.ends_at)
@@ -160,7 +160,7 @@ def _release_helpers(held: Held, row: Occasion) -> list[SignUp]:
     return busy
 
 
-def _move(held: Held, row: Occasion, to: When, why: str) -> None:
+def _move(held: ActivityTransaction, row: Occasion, to: When, why: str) -> None:
     activity, now, before = held.activity, held.writer.now, get_slot(row)
     was = row.starts_at
     need(not row.came, _("这一场已经点过名，不能再改时间和地方。"))
@@ -182,18 +182,18 @@ def _move(held: Held, row: Occasion, to: When, why: str) -> None:
     busy = _release_helpers(held, row)
     announce_dates(held, [(row, before)])
     text = f"原定{spoken(was)}的一场改在{spoken(row.starts_at)}。那时您另有安排，这一场就不请您帮忙了。"
-    held.tell((one.person, personal.reference("CC", row.uuid), text) for one in busy)
+    held.notify_people((one.person, personal.reference("CC", row.uuid), text) for one in busy)
 
 
 def move(*, number: str, order: int, to: When, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Change an occasion's time, place or number of helpers; a cancelled occasion is reinstated."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
-            _move(held, held.occasion(order), to, why)
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
+            _move(held, held.get_occasion(order), to, why)
             _settle(held)
 
 
-def _cancel(held: Held, row: Occasion, why: str) -> None:
+def _cancel(held: ActivityTransaction, row: Occasion, why: str) -> None:
     now = held.writer.now
     if row.came:
         said = {"title": held.activity.title, "day": short_day(local_day(row.starts_at)), "n": row.came}
@@ -204,7 +204,7 @@ def _cancel(held: Held, row: Occasion, why: str) -> None:
     held.writer.entry(held.activity.thread, "occasion_cancelled", {"order": row.order})
 
 
-def _cancel_all(held: Held, rows: Sequence[Occasion], why: str) -> None:
+def _cancel_all(held: ActivityTransaction, rows: Sequence[Occasion], why: str) -> None:
     """Cancel occasions, freeing their helpers, with one message per person however many dates go."""
     changed = [(row, get_slot(row)) for row in rows]
     for row in rows:
@@ -215,8 +215,8 @@ def _cancel_all(held: Held, rows: Sequence[Occasion], why: str) -> None:
 
 def cancel(*, number: str, order: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel one occasion, whether in the future or in the past."""
-    with holding(number, by, now, key) as held:
-        if not held.again and not (row := held.occasion(order)).cancelled:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay and not (row := held.get_occasion(order)).cancelled:
             _cancel_all(held, [row], why)
 
 
@@ -240,18 +240,23 @@ def change_day(
     They move to the day `to` or into `room`; with neither they are cancelled. Without `day`, everything
     still to come is cancelled. Occasions that have ended stay, even before their attendance is recorded.
     """
-    with holding(number, by, now, key) as whole:
-        if whole.again:
+    with activity_transaction(number, by=by, now=now, key=key) as whole:
+        if whole.is_replay:
             return
         need(day or not (to or room), _("请选是哪一天的安排要改。"))
         rows = Occasion.objects.filter(family(whole.activity), _on(day), cancelled=False, came=0, ends_at__gt=now)
         numbers = list(dict.fromkeys(rows.order_by("activity").values_list("activity__thread__number", flat=True)))
         need(numbers, _("这一天没有还能改的安排。"))
         for one in numbers:
-            with holding(one, by, now) as held:
+            with activity_transaction(one, by=by, now=now) as held:
                 own = list(rows.filter(activity=held.activity).select_related("room").order_by("starts_at"))
                 # a festival that is on that day anyway only sends its parts there
-                there = to and to != day and held.activity.traits.whole and held.ahead().filter(_on(to)).exists()
+                there = (
+                    to
+                    and to != day
+                    and held.activity.traits.whole
+                    and held.list_upcoming_occasions().filter(_on(to)).exists()
+                )
                 if not (to or room) or (there and len(numbers) > 1):
                     _cancel_all(held, own, why)
                     continue

@@ -7,7 +7,7 @@ from datetime import datetime
 from django.db import transaction
 from django.db.models import Exists, OuterRef, Q
 
-from mulin.apps.culture.actions.holding import Held
+from mulin.apps.culture.actions.holding import ActivityTransaction
 from mulin.apps.culture.models import Occasion, Presence, SignUp
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.notifications import actions as notifications
@@ -48,7 +48,7 @@ def find_companion(who: Who, first: Person, now: datetime) -> tuple[Person, str]
     return person, "" if isinstance(who, Person) else person.name
 
 
-def claim_row(held: Held, person: Person, *, said: bool) -> str:
+def claim_row(held: ActivityTransaction, person: Person, *, said: bool) -> str:
     """Link a resident to the sign-up that carries only her name; return its code, or an empty string.
 
     Unless `said` confirms that the two are one person, only a companion's row is linked, and only to the

@@ -16,48 +16,38 @@ from mulin.core import news
 from mulin.core.gate import Viewer
 from mulin.core.notifications import personal
 from mulin.core.people.models import Person
-from mulin.core.records import idempotency
 from mulin.core.records.days import ZONE, local_day
 from mulin.core.records.locking import locked_or_404
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.transaction import ActionTransaction, action_transaction
+from mulin.core.records.writing import Writer
 
 THREAD = "activity"
 PLANNED, CANCELLED, REPORTED = "planned", "cancelled", "reported"
 
 
 @dataclass
-class Held:
-    """An activity locked by the running transaction.
+class ActivityTransaction(ActionTransaction):
+    """A locked activity."""
 
-    `earlier` is the stored result of the same form, if it was submitted before.
-    """
-
-    writer: Writer
     activity: Activity
-    earlier: str | None = None
 
     @property
-    def again(self) -> bool:
-        """Return whether this form token was already used."""
-        return self.earlier is not None
-
-    @property
-    def runs(self) -> bool:
+    def actor_is_organiser(self) -> bool:
         """Return whether the actor runs the activity."""
         return policies.runs(self.writer.by, self.activity, local_day(self.writer.now))
 
-    def occasion(self, order: int) -> Occasion:
+    def get_occasion(self, order: int) -> Occasion:
         """Return the activity's occasion with this number, or raise 404."""
         found = next(iter(self.activity.occasions.filter(order=order)), None)
         if found is None:
             raise Http404
         return found
 
-    def ahead(self) -> QuerySet[Occasion]:
+    def list_upcoming_occasions(self) -> QuerySet[Occasion]:
         """Return the activity's occasions that are neither cancelled nor over."""
         return self.activity.occasions.filter(cancelled=False, ends_at__gt=self.writer.now)
 
-    def tell(self, notes: Iterable[tuple[Person | None, str, str]]) -> None:
+    def notify_people(self, notes: Iterable[tuple[Person | None, str, str]]) -> None:
         """Notify each person once per reference, through the channel that the person chose."""
         wanted = {
             (person.pk, about): personal.Note(person, about, f"“{self.activity.title}”：{text}")
@@ -69,14 +59,19 @@ class Held:
 
 
 @contextmanager
-def holding(number: str, by: Viewer, now: datetime, key: str = "", *, anybody: bool = False) -> Iterator[Held]:
-    """Lock an activity for an actor who runs it; with `anybody` the caller checks permission itself."""
-    with writing(by=by, now=now) as writer:
-        activity = locked_or_404(Activity, "thread", "leader", thread__number=number)
-        held = Held(writer, activity)
-        if not anybody and not held.runs:
+def activity_transaction(
+    number: str, *, by: Viewer, now: datetime, key: str = "", check_permission: bool = True
+) -> Iterator[ActivityTransaction]:
+    """Lock an activity for somebody who runs it; without `check_permission` the caller checks who may act."""
+
+    def lock(writer: Writer) -> ActivityTransaction:
+        return ActivityTransaction(writer, locked_or_404(Activity, "thread", "leader", thread__number=number))
+
+    def authorize(held: ActivityTransaction) -> None:
+        if not held.actor_is_organiser:
             raise Http404
-        held.earlier = idempotency.claim(key, now=now)
+
+    with action_transaction(lock, authorize if check_permission else None, by=by, now=now, key=key) as held:
         yield held
 
 

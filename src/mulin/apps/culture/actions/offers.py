@@ -11,7 +11,7 @@ from datetime import datetime, timedelta
 from django.db.models import F, Max, Min, OuterRef, Subquery
 from django.urls import reverse
 
-from mulin.apps.culture.actions.holding import Held, holding, spoken
+from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, spoken
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import lists
 from mulin.core.gate import SYSTEM, Viewer
@@ -54,7 +54,7 @@ def _find_head(party: Sequence[SignUp]) -> SignUp | None:
     return next((row for row in party if row.person_id), None)
 
 
-def _announce(held: Held, rows: Sequence[SignUp], until: datetime) -> None:
+def _announce(held: ActivityTransaction, rows: Sequence[SignUp], until: datetime) -> None:
     wording, link = _word(held.activity, until), reverse("culture:activity", args=[held.activity.number])
     personal.withdraw([about(row) for row in rows], now=held.writer.now)
     notes = [
@@ -97,7 +97,7 @@ def _start_clock(message: Notification, now: datetime) -> None:
 
 def record_told(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that an organiser told a party of its offer, which starts the time to answer."""
-    with holding(number, by, now, key) as held:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
         party = list(held.activity.sign_ups.filter(code=code, state=State.OFFERED, untold=True))
         if party:
             until = deadlines.compute_deadline(TO_ANSWER, now, rung=True, latest=find_last_start(held.activity))
@@ -106,7 +106,7 @@ def record_told(*, number: str, code: str, by: Viewer, now: datetime, key: str =
             Activity.objects.filter(pk=held.activity.pk).update(look_at=now)
 
 
-def take_back_all(held: Held) -> None:
+def take_back_all(held: ActivityTransaction) -> None:
     """Withdraw every open offer of an activity that no longer takes place.
 
     The people keep their turn in case the activity is reinstated.
@@ -120,7 +120,7 @@ def _take_back(rows: Sequence[SignUp], now: datetime) -> None:
         personal.withdraw([about(row) for row in rows], now=now)
 
 
-def _review(held: Held, party: list[SignUp], latest: datetime, if_told_now: datetime) -> None:
+def _review(held: ActivityTransaction, party: list[SignUp], latest: datetime, if_told_now: datetime) -> None:
     """Let an open offer lapse, or renew its deadline if the party is not yet told or the dates changed."""
     now, head, until = held.writer.now, _find_head(party), party[0].offer_until or latest
     if party[0].untold:
@@ -136,13 +136,13 @@ def _review(held: Held, party: list[SignUp], latest: datetime, if_told_now: date
         _set(party, state=State.LAPSED)
         personal.withdraw([about(row) for row in party], now=now)
         if latest > now:
-            held.tell((row.person, about(row), "没有等到您回话，名额给了下一位。") for row in party)
+            held.notify_people((row.person, about(row), "没有等到您回话，名额给了下一位。") for row in party)
     elif latest < until:
         _set(party, untold=True, offer_until=if_told_now)
         _announce(held, party, if_told_now)
 
 
-def _compute_release(held: Held) -> datetime:
+def _compute_release(held: ActivityTransaction) -> datetime:
     """Return when unused reserved places go to the waiting list: noon on the working day before the start."""
     activity = held.activity
     first: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
@@ -153,7 +153,7 @@ def _compute_release(held: Held) -> datetime:
     return max([min(noon, first - BEFORE_START), *(line.at + TO_GIVE for line in changes if line.actor != SYSTEM.ref)])
 
 
-def _offer_free_places(held: Held, until: datetime) -> datetime | None:
+def _offer_free_places(held: ActivityTransaction, until: datetime) -> datetime | None:
     """Offer free places to the next parties that fit; return when reserved places will be released."""
     activity = held.activity
     waiting = activity.sign_ups.filter(state=State.WAITING).select_related("person")
@@ -180,7 +180,7 @@ def _offer_free_places(held: Held, until: datetime) -> datetime | None:
     return release
 
 
-def pass_on(held: Held) -> datetime | None:
+def pass_on(held: ActivityTransaction) -> datetime | None:
     """End expired offers and make new ones; return when the activity next needs processing."""
     activity, now = held.activity, held.writer.now
     offered = activity.sign_ups.filter(state=State.OFFERED)

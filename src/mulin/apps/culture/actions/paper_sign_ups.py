@@ -7,7 +7,7 @@ from datetime import date, datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture.actions.holding import Held
+from mulin.apps.culture.actions.holding import ActivityTransaction
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import lists
@@ -22,7 +22,7 @@ def types_paper(activity: Activity, viewer: Viewer) -> bool:
     return viewer.ref.startswith("login:") and viewer.can(VERB, activity.place_path)
 
 
-def compute_signed_at(held: Held, occasion: Occasion, day: date) -> datetime:
+def compute_signed_at(held: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
     """Validate the day of a paper sign-up for a shift, and return the time from which the sign-up counts."""
     announced = held.activity.thread.opened_at
     need(types_paper(held.activity, held.writer.by), _("纸上的报名要请社区工作人员补录。"))
@@ -41,7 +41,7 @@ def takes_paper(activity: Activity, viewer: Viewer, now: datetime) -> bool:
     return closed_today and types_paper(activity, viewer)
 
 
-def join_draw(held: Held, codes: Collection[str]) -> None:
+def join_draw(held: ActivityTransaction, codes: Collection[str]) -> None:
     """Add new parties to a closed sign-up list before its draw.
 
     The list's new hash enters the register while the day's code is still unknown.

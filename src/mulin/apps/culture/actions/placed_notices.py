@@ -10,7 +10,7 @@ from datetime import datetime
 
 from django.urls import reverse
 
-from mulin.apps.culture.actions.holding import Held, spoken
+from mulin.apps.culture.actions.holding import ActivityTransaction, spoken
 from mulin.apps.culture.actions.offers import about
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.core.notifications import kinds, personal
@@ -34,9 +34,9 @@ def _word(activity: Activity, row: SignUp, first: Occasion | None) -> Wording:
     return Wording(text, Short(brief, Form.DATE, activity.title, "有名额了", first.starts_at, place=place))
 
 
-def tell_placed(held: Held, rows: Sequence[SignUp]) -> None:
+def tell_placed(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
     """Notify people that they have a place and when to come; send nothing after the last date."""
-    first = held.ahead().select_related("room").order_by("starts_at").first()
+    first = held.list_upcoming_occasions().select_related("room").order_by("starts_at").first()
     link, notes = reverse("culture:activity", args=[held.activity.number]), []
     for row in rows:
         if row.person and first:

@@ -9,7 +9,7 @@ from django.db.models import Min
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import offers
-from mulin.apps.culture.actions.holding import CANCELLED, Held, holding
+from mulin.apps.culture.actions.holding import CANCELLED, ActivityTransaction, activity_transaction
 from mulin.apps.culture.actions.placed_notices import tell_placed
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.queries import lists
@@ -30,7 +30,7 @@ def _set(rows: Sequence[SignUp], **values: object) -> None:
     SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(**values)
 
 
-def _close(held: Held) -> None:
+def _close(held: ActivityTransaction) -> None:
     """Close the sign-up list and write its hash to the register.
 
     The hash enters the register today, so today's code cannot be known before the list is fixed.
@@ -55,7 +55,7 @@ def _close(held: Held) -> None:
         tell_placed(held, rows)
 
 
-def _draw(held: Held, day: Day) -> None:
+def _draw(held: ActivityTransaction, day: Day) -> None:
     activity = held.activity
     activity.stage, activity.day_code = Stage.DRAWN, day.code
     lots = lists.drawn(activity, lists.tickets(activity))
@@ -82,13 +82,13 @@ def _draw(held: Held, day: Day) -> None:
     personal.tell(notes, now=held.writer.now)
 
 
-def catch_up(held: Held) -> None:
+def catch_up(held: ActivityTransaction) -> None:
     """Close the list, draw places and make offers as they fall due, as the system whoever the actor is."""
     activity, now = held.activity, held.writer.now
     if activity.places is None:
         return
     with writing(by=SYSTEM, now=now) as writer:
-        own, look_at = Held(writer, activity), None
+        own, look_at = ActivityTransaction(writer, activity), None
         if activity.thread.state != CANCELLED:
             if activity.stage == Stage.OPEN and activity.closes_at and activity.closes_at <= now:
                 _close(own)
@@ -109,14 +109,14 @@ def catch_up(held: Held) -> None:
 def advance(*, now: datetime) -> None:
     """Close, draw and offer places for every activity that is due; the periodic tick calls this."""
     for number in list(Activity.objects.filter(look_at__lte=now).values_list("thread__number", flat=True)):
-        with holding(number, SYSTEM, now) as held:
+        with activity_transaction(number, by=SYSTEM, now=now) as held:
             catch_up(held)
 
 
 def change(*, number: str, places: int, kept: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Change an activity's total and reserved places; after sign-up closes, public places may only increase."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         activity = held.activity
         catch_up(held)
@@ -124,7 +124,7 @@ def change(*, number: str, places: int, kept: int, by: Viewer, now: datetime, ke
         need(0 <= kept < places, _("留出的名额要比总名额少。"))
         used = activity.sign_ups.filter(kept=True, state=State.IN).count()
         need(kept >= used, _("留出的名额已经给了 %(n)s 位，不能比这还少。") % {"n": used})
-        seats = held.ahead().aggregate(seats=Min("room__capacity"))["seats"]
+        seats = held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
         need(not seats or places <= seats, _("场地只坐得下 %(n)s 位。") % {"n": seats})
         if activity.stage != Stage.OPEN:
             before = (activity.places or 0) - activity.kept
@@ -137,7 +137,7 @@ def change(*, number: str, places: int, kept: int, by: Viewer, now: datetime, ke
 
 def posted(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that the result of the draw has been posted on the notice board."""
-    with holding(number, by, now, key) as held:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
         activity = held.activity
         need(activity.stage == Stage.DRAWN, _("还没有抽签。"))
         if activity.posted_on is None:

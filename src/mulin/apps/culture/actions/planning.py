@@ -14,7 +14,15 @@ from mulin.apps.culture.actions import dates
 from mulin.apps.culture.actions.date_notices import announce_leader
 from mulin.apps.culture.actions.dates import When
 from mulin.apps.culture.actions.enrolling import find_person
-from mulin.apps.culture.actions.holding import CANCELLED, PLANNED, REPORTED, THREAD, Held, holding, name_leader_vacancy
+from mulin.apps.culture.actions.holding import (
+    CANCELLED,
+    PLANNED,
+    REPORTED,
+    THREAD,
+    ActivityTransaction,
+    activity_transaction,
+    name_leader_vacancy,
+)
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import family
 from mulin.apps.culture.rules import kinds, window
@@ -147,7 +155,7 @@ def announce(
             "kept": activity.kept,
             "closes": stamp(activity.closes_at) if activity.closes_at else "",
             "words": activity.words,
-            "occasions": dates.put_down(Held(writer, activity), when, first=1),
+            "occasions": dates.put_down(ActivityTransaction(writer, activity), when, first=1),
         }
         writer.entry(activity.thread, "activity_announced", facts)
         idempotency.settle(key, activity.number)
@@ -158,8 +166,8 @@ def describe(
     *, number: str, words: Words, leader: Person | Guest | None, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Update an activity's description and leader; its goals are fixed once attendance has been recorded."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         activity = held.activity
         if (activity.hope, activity.hoped) != (words.hope.strip(), words.hoped):
@@ -179,8 +187,8 @@ def describe(
 
 def report(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Store the written outcome of a finished activity; the figures shown beside it are computed."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         activity = held.activity
         coming = Occasion.objects.filter(family(activity), cancelled=False, ends_at__gt=now)
@@ -194,13 +202,13 @@ def report(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "
 
 def book(*, number: str, sums: Sequence[money.Sum], by: Viewer, now: datetime, key: str = "") -> None:
     """Record an activity's planned or actual income and spending."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             money.record(held.activity.thread, sums, by=by, now=now)
 
 
 def counter(*, number: str, uuid: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel a wrong line of an activity's money with a reversing line."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             money.counter(held.activity.thread, uuid, why=why, by=by, now=now)

@@ -8,7 +8,7 @@ from datetime import datetime
 from django.db.models import F, Min
 
 from mulin.apps.culture.actions import places
-from mulin.apps.culture.actions.holding import Held
+from mulin.apps.culture.actions.holding import ActivityTransaction
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.queries import lists
 from mulin.core.notifications import hearing, personal
@@ -23,7 +23,9 @@ def _save(row: SignUp, **values: object) -> str:
     return str(values["state"])
 
 
-def restore(held: Held, row: SignUp, state: str, *, since: datetime, offered: Collection[int] = ()) -> str:
+def restore(
+    held: ActivityTransaction, row: SignUp, state: str, *, since: datetime, offered: Collection[int] = ()
+) -> str:
     """Put a cancelled sign-up back in its former state as far as possible; return its new state.
 
     Offers made after `since`, except to the rows in `offered`, are withdrawn to make room. A place that
@@ -34,7 +36,7 @@ def restore(held: Held, row: SignUp, state: str, *, since: datetime, offered: Co
     if row.occasion:
         return _restore_shift(held, row)
     if activity.places is None:
-        seats = held.ahead().aggregate(seats=Min("room__capacity"))["seats"]
+        seats = held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
         return _save(row, state=State.GONE if seats and lists.sums(activity).all >= seats else State.IN)
     if row.kept and lists.sums(activity).kept < activity.kept:
         return _save(row, state=State.IN)
@@ -50,7 +52,9 @@ def restore(held: Held, row: SignUp, state: str, *, since: datetime, offered: Co
     return _restore_place(held, row, state, since, offered)
 
 
-def _restore_place(held: Held, row: SignUp, state: str, since: datetime, offered: Collection[int]) -> str:
+def _restore_place(
+    held: ActivityTransaction, row: SignUp, state: str, since: datetime, offered: Collection[int]
+) -> str:
     if held.activity.stage != Stage.CLOSED and _make_room(held, since, offered):
         # An offer is made anew, because her time to answer was cut short.
         return _save(row, state=State.WAITING if state == State.OFFERED else State.IN, kept=False)
@@ -63,7 +67,7 @@ def _has_won(activity: Activity, row: SignUp) -> bool:
     return any(lot.placed for lot in lists.drawn(activity, lists.tickets(activity)) if lot.ticket.code == row.code)
 
 
-def _restore_shift(held: Held, row: SignUp) -> str:
+def _restore_shift(held: ActivityTransaction, row: SignUp) -> str:
     shift = row.occasion
     if shift is None or shift.helpers.filter(state=State.IN).count() >= shift.helpers_wanted:
         return _save(row, state=State.GONE)
@@ -85,16 +89,16 @@ def _has_heard(party: list[SignUp], since: datetime) -> bool:
     return hearing.heard([places.about(row) for row in party]).filter(at__gte=since).exists()
 
 
-def _take_back(held: Held, party: list[SignUp], since: datetime) -> None:
+def _take_back(held: ActivityTransaction, party: list[SignUp], since: datetime) -> None:
     heard = _has_heard(party, since)
     SignUp.objects.filter(pk__in=[row.pk for row in party]).update(state=State.WAITING, untold=False)
     personal.withdraw([places.about(row) for row in party], now=held.writer.now)
     if heard:
         text = "对不起，先前说空出的名额是登记错了。您还在候补里，先后没有变。"
-        held.tell((row.person, places.about(row), text) for row in party)
+        held.notify_people((row.person, places.about(row), text) for row in party)
 
 
-def _make_room(held: Held, since: datetime, offered: Collection[int]) -> bool:
+def _make_room(held: ActivityTransaction, since: datetime, offered: Collection[int]) -> bool:
     """Return whether a place is free, withdrawing unaccepted offers if that frees one."""
     free, going = lists.free(held.activity), []
     for party in _list_new_offers(held.activity, offered):

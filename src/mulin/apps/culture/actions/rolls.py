@@ -9,7 +9,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions.enrolling import find_person
-from mulin.apps.culture.actions.holding import Held, holding
+from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction
 from mulin.apps.culture.models import Occasion, Presence, SignUp
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import rolls
@@ -33,7 +33,7 @@ def _known_as(by: Viewer) -> str:
     return by.person or by.ref.rpartition(":")[2]
 
 
-def _hand_over(held: Held, occasion: Occasion, rows: Sequence[Presence], confirmer: str) -> None:
+def _hand_over(held: ActivityTransaction, occasion: Occasion, rows: Sequence[Presence], confirmer: str) -> None:
     """Send residents' confirmed shifts to the time bank, where a third person approves them.
 
     A guest's shift is held back in case the guest turns out to be a resident.
@@ -112,9 +112,9 @@ def take(
     People who never signed up count like everybody else. `guests` were counted without names. With
     `signed` the leader signed the paper list, which vouches for the helpers.
     """
-    with holding(number, by, now, key) as held:
-        occasion, activity = held.occasion(order), held.activity
-        if held.again:
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        occasion, activity = held.get_occasion(order), held.activity
+        if held.is_replay:
             return occasion
         need(not occasion.cancelled, _("这一场取消了，不能点名，也不能记帮忙的时间。"))
         need(occasion.starts_at <= now, _("这一场还没有开始，开始了再点名。"))
@@ -155,11 +155,11 @@ def take(
 
 def confirm(*, number: str, order: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Confirm an occasion's shifts; the actor must be neither the helper nor the recorder of attendance."""
-    with holding(number, by, now, key) as held:
-        occasion = held.occasion(order)
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        occasion = held.get_occasion(order)
         need(not occasion.cancelled, _("这一场取消了，不能点名，也不能记帮忙的时间。"))
         waiting = list(rolls.unconfirmed(occasion))
-        if held.again or not waiting:
+        if held.is_replay or not waiting:
             return
         need(occasion.ends_at <= now, _("还没有到结束的时间，帮完了再记。"))
         # staff logins are seldom tied to a resident, so a helper's namesake stands aside too
@@ -173,9 +173,11 @@ def certify(*, number: str, by: Viewer, now: datetime, person: Person | None = N
 
     Asking again returns the same certificate number while the attendance is unchanged.
     """
-    with holding(number, by, now, key, anybody=True) as held:
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         activity = held.activity
-        if not (held.runs or (person and (str(person.uuid) == by.person or by.can(VERB, person.place_path)))):
+        if not (
+            held.actor_is_organiser or (person and (str(person.uuid) == by.person or by.can(VERB, person.place_path)))
+        ):
             raise Http404
         need(activity.traits.learning, _("只有课程和讲座开学习证明。"))
         unfinished = activity.occasions.filter(cancelled=False, rolled_at=None)

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.culture.actions import offers, paper_sign_ups, places
 from mulin.apps.culture.actions.date_notices import drop_unconcerned
 from mulin.apps.culture.actions.enrolling import Who, claim_row, find_companion, find_person
-from mulin.apps.culture.actions.holding import Held, holding, spoken
+from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, spoken
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import lists
@@ -27,19 +27,20 @@ from mulin.core.notifications import personal
 from mulin.core.people import availability
 from mulin.core.people.models import Person
 from mulin.core.places.normal import name_key
-from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, need
 
 Stage, State = Activity.Stage, SignUp.State
 
 
-def _acts_for(held: Held, person: Person | None) -> bool:
+def _acts_for(held: ActivityTransaction, person: Person | None) -> bool:
     """Return whether the actor is the person, a worker for the person's home, or runs the activity."""
     by = held.writer.by
-    return bool(person and (str(person.uuid) == by.person or by.can(VERB, person.place_path))) or held.runs
+    return (
+        bool(person and (str(person.uuid) == by.person or by.can(VERB, person.place_path))) or held.actor_is_organiser
+    )
 
 
-def _row(held: Held, who: Who, comes_with: Person | None = None, **more: object) -> SignUp:
+def _row(held: ActivityTransaction, who: Who, comes_with: Person | None = None, **more: object) -> SignUp:
     if comes_with is not None:
         person, name = find_companion(who, comes_with, held.writer.now)
     else:
@@ -64,7 +65,7 @@ def pick_code(taken: Collection[str]) -> str:
 class _List:
     """The people on an activity's or shift's list, kept in memory to refuse duplicates as more are added."""
 
-    def __init__(self, held: Held, occasion: int | None = None) -> None:
+    def __init__(self, held: ActivityTransaction, occasion: int | None = None) -> None:
         columns = ("code", "person", "person__name", "person__guest", "name", "state", "occasion", "unchecked")
         rows = held.activity.sign_ups.values_list(*columns)
         self.codes: set[str] = set()
@@ -107,10 +108,14 @@ class _List:
         return code
 
 
-def _state(held: Held, size: int, taken: int, *, kept: bool) -> str:
+def _state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
     """Return the sign-up state of a new party of `size` people, with `taken` people already on the list."""
     activity, said = held.activity, {"size": size}
-    seats = held.ahead().aggregate(seats=Min("room__capacity"))["seats"] if activity.places is None else None
+    seats = (
+        held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
+        if activity.places is None
+        else None
+    )
     room = seats if activity.places is None else activity.kept if kept else activity.places - activity.kept
     if kept:
         left = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
@@ -160,16 +165,18 @@ def sign_up_all(
     else, and `same` that the two are one. Sign-ups collected `on_paper` in time, and typed by a worker on
     the closing day, still join the draw.
     """
-    with holding(number, by, now, key, anybody=True) as held:
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         for party in parties:
             if not party or not _acts_for(held, party[0] if isinstance(party[0], Person) else None):
                 raise Http404
-        if (kept and not held.runs) or ((namesake or same) and not (by.can_somewhere(VERB) or held.runs)):
+        if (kept and not held.actor_is_organiser) or (
+            (namesake or same) and not (by.can_somewhere(VERB) or held.actor_is_organiser)
+        ):
             raise Http404
-        if held.earlier is not None:
-            return held.earlier.split()
+        if held.earlier_result is not None:
+            return held.earlier_result.split()
         need(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
-        need(held.ahead().exists(), _("这个活动已经办完或者取消了。"))
+        need(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
         # A new sign-up's state depends on the stage, so close the list or draw first if that is due.
         places.catch_up(held)
         listed, codes, entered, named, claimed = _List(held), [], [], [], set()
@@ -192,10 +199,10 @@ def sign_up_all(
                 SignUp.objects.bulk_create(rows)
         SignUp.objects.bulk_create(entered, batch_size=500)
         text = "有亲友替您报了名，报名号%s。不去的话，请告诉社区。"
-        held.tell((row.person, places.about(row), text % row.code) for row in named)
+        held.notify_people((row.person, places.about(row), text % row.code) for row in named)
         if on_paper:
             paper_sign_ups.join_draw(held, [code for code in codes if code not in claimed])
-        idempotency.settle(key, " ".join(codes[:20]))
+        held.store_result(" ".join(codes[:20]))
     return codes
 
 
@@ -219,12 +226,12 @@ def help_at(
     Nobody may help in two places at once, whichever app arranged the other. A worker who types in a paper
     sign-up afterwards gives its day as `signed_on`.
     """
-    with holding(number, by, now, key, anybody=True) as held:
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         if not all(_acts_for(held, who if isinstance(who, Person) else None) for who in people):
             raise Http404
-        if held.earlier is not None:
-            return held.earlier.split()
-        occasion = held.occasion(order)
+        if held.earlier_result is not None:
+            return held.earlier_result.split()
+        occasion = held.get_occasion(order)
         need(not occasion.cancelled, _("这一场取消了。"))
         need(signed_on or now < occasion.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
         listed = _List(held, occasion.pk)
@@ -241,11 +248,11 @@ def help_at(
             [availability.Span(row.person_id, occasion.starts_at, occasion.ends_at) for row in rows if row.person_id]
         )
         SignUp.objects.bulk_create(rows)
-        idempotency.settle(key, " ".join(codes[:20]))
+        held.store_result(" ".join(codes[:20]))
     return codes
 
 
-def _party(held: Held, code: str) -> list[SignUp]:
+def _party(held: ActivityTransaction, code: str) -> list[SignUp]:
     """Return the active sign-ups with this code; raise 404 unless the actor may act for one of the party."""
     rows = list(held.activity.sign_ups.filter(code=code).select_related("person", "occasion").order_by("pk"))
     if not any(_acts_for(held, row.person) for row in rows):
@@ -255,11 +262,11 @@ def _party(held: Held, code: str) -> list[SignUp]:
 
 def accept(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept a place that was offered from the waiting list."""
-    with holding(number, by, now, key, anybody=True) as held:
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         places.catch_up(held)
         rows = _party(held, code)
         rows = [row for row in rows if row.state == State.OFFERED] or rows  # one of a party may have waited alone
-        if held.again or (rows and rows[0].state == State.IN):
+        if held.is_replay or (rows and rows[0].state == State.IN):
             return
         last_start = offers.find_last_start(held.activity)
         need(last_start and now < last_start, _("活动已经开始、办完或者取消了，这个名额不能再要。"))
@@ -270,7 +277,7 @@ def accept(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") 
         places.catch_up(held)
 
 
-def _leave(held: Held, going: Sequence[SignUp]) -> None:
+def _leave(held: ActivityTransaction, going: Sequence[SignUp]) -> None:
     activity, now, first = held.activity, held.writer.now, going[0]
     SignUp.objects.filter(pk__in=[row.pk for row in going]).update(state=State.GONE)
     personal.withdraw([places.about(row) for row in going], now=now)
@@ -279,10 +286,12 @@ def _leave(held: Held, going: Sequence[SignUp]) -> None:
         leader = activity.leader or (activity.parent.leader if activity.parent else None)
         if leader != first.person:
             text = f"{spoken(first.occasion.starts_at)}的一场，有一位帮手来不了，又缺人了。"
-            held.tell([(leader, activity.number, text)])
+            held.notify_people([(leader, activity.number, text)])
     by = held.writer.by
     asked = by.ref == SYSTEM.ref or by.can_somewhere(VERB)  # at the counter the first is there herself
-    held.tell((row.person, places.about(row), f"报名号{row.code}退掉了。") for row in (going[1:] if asked else going))
+    held.notify_people(
+        (row.person, places.about(row), f"报名号{row.code}退掉了。") for row in (going[1:] if asked else going)
+    )
     places.catch_up(held)
 
 
@@ -291,16 +300,18 @@ def give_back(*, number: str, code: str, by: Viewer, now: datetime, only: str = 
 
     `only` is the UUID of a single row to cancel. A member other than the first can cancel only her own row.
     """
-    with holding(number, by, now, key, anybody=True) as held:
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         places.catch_up(held)
         rows = _party(held, code)
         if rows and not _acts_for(held, rows[0].person):
             rows = [row for row in rows if _acts_for(held, row.person)]
         rows = [row for row in rows if not only or str(row.uuid) == only]
-        if held.again or not rows:
+        if held.is_replay or not rows:
             return
         shift = rows[0].occasion
-        over = shift.ends_at <= now or rows[0].presences.exists() if shift else not held.ahead().exists()
+        over = (
+            shift.ends_at <= now or rows[0].presences.exists() if shift else not held.list_upcoming_occasions().exists()
+        )
         need(not over, _("已经办过了，不用再退。"))
         _leave(held, rows)
 
@@ -310,5 +321,5 @@ def let_go(person: Person, *, now: datetime) -> None:
     coming = Q(occasion__ends_at__gt=now) | Q(occasion=None, activity__occasions__ends_at__gt=now)
     hers = SignUp.objects.filter(coming, person=person, state__in=ACTIVE).distinct()
     for row in hers.select_related("activity__thread", "occasion", "person").order_by("activity", "pk"):
-        with holding(row.activity.number, SYSTEM, now) as held:
+        with activity_transaction(row.activity.number, by=SYSTEM, now=now) as held:
             _leave(held, [row])
