@@ -32,8 +32,10 @@ from mulin.core.places.permission import need_at
 from mulin.core.records import idempotency
 from mulin.core.records.days import local_day
 from mulin.core.records.locking import locked_or_404
+from mulin.core.records.models import Thread
 from mulin.core.records.sealed import seal
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.transaction import FoldedTransaction, action_transaction
+from mulin.core.records.writing import Line, Writer, writing
 from mulin.core.refusals import need
 
 LONGEST = 4000
@@ -48,39 +50,43 @@ NEWS = {
 
 
 @dataclass
-class _File:
-    """A case locked by the current transaction. `again` marks a replayed form, for which nothing is written."""
+class _CaseTransaction(FoldedTransaction[rules.State]):
+    """A locked case with its state; entries and notes are skipped for a replayed form."""
 
-    writer: Writer
     case: Case
-    state: rules.State
-    again: bool = False
 
-    def move(self, verb: str, **fact: Any) -> None:
-        if self.again:
-            return
+    @property
+    def thread(self) -> Thread:
+        return self.case.thread
+
+    def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> rules.State:
+        return self.state if self.is_replay else super().apply_entry(verb, payload, on_behalf_of=on_behalf_of)
+
+    def check_entry(self, entry: Line) -> rules.State:
+        return rules.step(self.state, entry)
+
+    def project_entry(self, entry: Line, _before: rules.State, /) -> None:
         case, before = self.case, self.case.phase
-        self.state = rules.step(self.state, self.writer.entry(case.thread, verb, fact))
         case.phase, case.due_on = self.state.phase, self.state.due_on
         case.save()
         self.writer.face(case.thread, state=case.phase)
         self.update_meeting()
-        anew = case.phase != before or verb in ("party_added", "mediator_changed")
+        anew = case.phase != before or entry.verb in ("party_added", "mediator_changed")
         if before in ("asking", "talking"):
             self._drop_overtaken(NEWS[before], everybody=anew)
         if case.phase in NEWS and anew:
-            self._tell()
+            self._notify_parties()
 
-    def note(self, verb: str, kind: str, text: str, on: date | None = None, **fact: Any) -> None:
-        if self.again:
+    def record_note(self, verb: str, kind: str, text: str, on: date | None = None, **fact: Any) -> None:
+        if self.is_replay:
             return
         words, day = paragraphs(text, LONGEST), on or local_day(self.writer.now)
         need(words, _("请写内容。"))
         row, sealed = seal(words)
         self.case.notes.create(kind=kind, text=row, on=day)
-        self.move(verb, text=sealed, on=day.isoformat(), **fact)
+        self.apply_entry(verb, {"text": sealed, "on": day.isoformat(), **fact})
 
-    def add(self, who: Who) -> None:
+    def create_party(self, who: Who) -> None:
         if isinstance(who, Guest):
             path = self.case.place.path
             who = find_or_make_guest(name=who.name, phone=who.phone, place_path=path, now=self.writer.now)
@@ -91,7 +97,7 @@ class _File:
         # Checked after adding: the new party may be the worker, a namesake or a member of the worker's household.
         need(gate.may(self.writer.by, "work", self.case), _("自己或者家里人的纠纷，请另一位同事来办。"))
 
-    def appoint(self, mediator: str) -> None:
+    def appoint_mediator(self, mediator: str) -> None:
         self.case.mediator = line(mediator, 40, _("请写调解员的姓名。"))
         family = Person.objects.filter(household__in=self.case.parties.values("person__household"))
         names = [*self.case.parties.values_list("name", flat=True), *family.values_list("name", flat=True)]
@@ -117,7 +123,7 @@ class _File:
         if everybody or self.case.phase == "asking" or self.state.session_on:
             hearing.lapse_waiting(rows, self.writer.now)
 
-    def _tell(self) -> None:
+    def _notify_parties(self) -> None:
         with translation.override("zh-hans"):
             text = NEWS[self.case.phase].format(court=rules.COURT, other_ways=rules.OTHER_WAYS)
         # While consent is being sought, only the parties who have not yet agreed are notified.
@@ -127,13 +133,21 @@ class _File:
 
 
 @contextmanager
-def _holding(number: str, by: Viewer, now: datetime, key: str, *, party: int = 0) -> Iterator[_File]:
+def _case_transaction(
+    number: str, *, by: Viewer, now: datetime, key: str, party: int = 0
+) -> Iterator[_CaseTransaction]:
     """Lock a case and fold its state, for one of its workers or for the party numbered `party`."""
-    with writing(by=by, now=now) as writer:
+
+    def lock(writer: Writer) -> _CaseTransaction:
         case = locked_or_404(Case, "thread", "place", thread__number=number)
-        if not (by.person and case.parties.filter(order=party, person__uuid=by.person).exists()):
-            gate.need(by, "work", case)
-        yield _File(writer, case, rules.fold(writer.lines(case.thread)), idempotency.claim(key, now=now) is not None)
+        return _CaseTransaction(writer, rules.fold(writer.lines(case.thread)), case)
+
+    def authorize(held: _CaseTransaction) -> None:
+        if not (by.person and held.case.parties.filter(order=party, person__uuid=by.person).exists()):
+            gate.need(by, "work", held.case)
+
+    with action_transaction(lock, authorize, by=by, now=now, key=key) as held:
+        yield held
 
 
 def open_case(
@@ -156,42 +170,42 @@ def open_case(
         thread = writer.open(
             kind="mediation", place_code=place.code, place_path=place.path, state="asking", year=local_day(now).year
         )
-        file = _File(writer, Case.objects.create(thread=thread, place=place, meeting=meeting), rules.State())
-        file.add(first)
-        file.add(second)
-        file.appoint(mediator)
-        file.note("mediation_opened", Note.Kind.DISPUTE, text)
+        file = _CaseTransaction(writer, rules.State(), Case.objects.create(thread=thread, place=place, meeting=meeting))
+        file.create_party(first)
+        file.create_party(second)
+        file.appoint_mediator(mediator)
+        file.record_note("mediation_opened", Note.Kind.DISPUTE, text)
         idempotency.settle(key, thread.number)
     return file.case
 
 
 def answer(*, number: str, party: int, answer: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that a party accepts the mediator, in `private` or `public`; the answer `no` ends the case."""
-    with _holding(number, by, now, key, party=party) as file:
-        file.move("party_answered", party=party, answer=answer)
+    with _case_transaction(number, by=by, now=now, key=key, party=party) as file:
+        file.apply_entry("party_answered", {"party": party, "answer": answer})
 
 
 def add_party(*, number: str, who: Who, by: Viewer, now: datetime, key: str = "") -> None:
     """Add a party to a case; the new party must consent too, and any drafted agreement lapses."""
-    with _holding(number, by, now, key) as file:
-        if not file.again:
-            file.add(who)
+    with _case_transaction(number, by=by, now=now, key=key) as file:
+        if not file.is_replay:
+            file.create_party(who)
             # Check the mediator again: the new party or that party's household may include the mediator.
-            file.appoint(file.case.mediator)
-            file.move("party_added")
+            file.appoint_mediator(file.case.mediator)
+            file.apply_entry("party_added", {})
 
 
 def change_mediator(*, number: str, mediator: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Replace a case's mediator; every party must then consent again."""
-    with _holding(number, by, now, key) as file:
+    with _case_transaction(number, by=by, now=now, key=key) as file:
         before = file.case.mediator
-        file.appoint(mediator)
-        file.note("mediator_changed", Note.Kind.SESSION, f"调解员由{before}换成{file.case.mediator}。")
+        file.appoint_mediator(mediator)
+        file.record_note("mediator_changed", Note.Kind.SESSION, f"调解员由{before}换成{file.case.mediator}。")
 
 
 def sit_in_public(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Open a public meeting for a case whose parties all consent; its title names nobody."""
-    with _holding(number, by, now, key) as file:
+    with _case_transaction(number, by=by, now=now, key=key) as file:
         case = file.case
         need(file.state.public and case.phase in rules.UNSIGNED, _("各方都同意公开，才能开协调会。"))
         if case.meeting is None or case.meeting.state in (*queries.OVER, Meeting.State.CANCELLED):
@@ -204,14 +218,14 @@ def sit_in_public(*, number: str, by: Viewer, now: datetime, key: str = "") -> N
 
 def note_session(*, number: str, on: date, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record the minutes of one mediation session."""
-    with _holding(number, by, now, key) as file:
-        file.note("session_noted", Note.Kind.SESSION, text, on)
+    with _case_transaction(number, by=by, now=now, key=key) as file:
+        file.record_note("session_noted", Note.Kind.SESSION, text, on)
 
 
 def draft(*, number: str, text: str, perform_by: date, by: Viewer, now: datetime, key: str = "") -> None:
     """Record the first or next draft of a mediation agreement."""
-    with _holding(number, by, now, key) as file:
-        file.note("agreement_drafted", Note.Kind.TERMS, text, perform_by=perform_by.isoformat())
+    with _case_transaction(number, by=by, now=now, key=key) as file:
+        file.record_note("agreement_drafted", Note.Kind.TERMS, text, perform_by=perform_by.isoformat())
 
 
 def sign(
@@ -227,31 +241,32 @@ def sign(
     key: str = "",
 ) -> None:
     """Record the signing of an agreement's draft, which requires every signature and the seal."""
-    with _holding(number, by, now, key) as file:
-        file.move(
-            "agreement_signed", draft=draft, parties=sorted(parties), mediator=mediator, stamped=stamped, on=str(on)
+    with _case_transaction(number, by=by, now=now, key=key) as file:
+        file.apply_entry(
+            "agreement_signed",
+            {"draft": draft, "parties": sorted(parties), "mediator": mediator, "stamped": stamped, "on": str(on)},
         )
 
 
 def give_copies(*, number: str, parties: Sequence[int], by: Viewer, now: datetime, key: str = "") -> None:
     """Record the parties who have received their copy of the agreement."""
-    with _holding(number, by, now, key) as file:
-        file.move("copies_given", parties=sorted(parties))
+    with _case_transaction(number, by=by, now=now, key=key) as file:
+        file.apply_entry("copies_given", {"parties": sorted(parties)})
 
 
 def ask_court(*, number: str, parties: Sequence[int], on: date, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that the parties asked a court to confirm the agreement."""
-    with _holding(number, by, now, key) as file:
-        file.move("court_asked", parties=sorted(parties), on=str(on))
+    with _case_transaction(number, by=by, now=now, key=key) as file:
+        file.apply_entry("court_asked", {"parties": sorted(parties), "on": str(on)})
 
 
 def follow_up(*, number: str, kept: bool, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record whether the agreement was performed, and close the case."""
-    with _holding(number, by, now, key) as file:
-        file.note("agreement_followed", Note.Kind.OUTCOME, text, kept=kept)
+    with _case_transaction(number, by=by, now=now, key=key) as file:
+        file.record_note("agreement_followed", Note.Kind.OUTCOME, text, kept=kept)
 
 
 def end(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """End a mediation without an agreement."""
-    with _holding(number, by, now, key) as file:
-        file.note("mediation_ended", Note.Kind.OUTCOME, text)
+    with _case_transaction(number, by=by, now=now, key=key) as file:
+        file.record_note("mediation_ended", Note.Kind.OUTCOME, text)

@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from django.db.models import Max
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.holding import Held, holding
+from mulin.apps.election.actions.holding import ElectionTransaction, election_transaction
 from mulin.apps.election.actions.voters import NOT_BROUGHT
 from mulin.apps.election.models import Box, Custody
 from mulin.apps.election.policies import oversees
@@ -27,8 +27,8 @@ def add_box(
     *, number: str, name: str, mobile: bool, by: Viewer, now: datetime, places: Sequence[Place] = (), key: str = ""
 ) -> None:
     """Add a polling station for the given places, or a mobile box; the first station serves all other voters."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         boxes, said = held.row.boxes.filter(order__in=held.state.boxes), line(name, 40, _("请写票箱的名称。"))
         need(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
@@ -39,26 +39,26 @@ def add_box(
         if other := boxes.filter(places__in=places).first():
             raise Refusal(_("有的地方已经分给%(box)s了。") % {"box": other.name})
         order = held.row.boxes.aggregate(last=Max("order", default=0))["last"] + 1
-        held.move("box_added", box=order, mobile=mobile)
+        held.apply_entry("box_added", {"box": order, "mobile": mobile})
         Box.objects.create(election=held.row, order=order, name=said, mobile=mobile).places.set(places)
 
 
 def remove_box(*, number: str, box: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove a ballot box and send its voters to the first polling station."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             need(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
-            held.move("box_removed", box=box)
+            held.apply_entry("box_removed", {"box": box})
             need(not held.state.running or not all(held.state.boxes.values()), _("请先设一个投票站。"))
             served = held.row.voters.filter(box__order=box)
-            held.tell([one.person for one in served.select_related("person")], NOT_BROUGHT)
+            held.notify_people([one.person for one in served.select_related("person")], NOT_BROUGHT)
             served.update(box=None)
 
 
 def print_ballots(*, number: str, printed: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Fix the names on the ballot and the number of ballots printed, which begins a vote."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         against = against_names(held)
         need(not against, "".join(against))
@@ -66,7 +66,7 @@ def print_ballots(*, number: str, printed: int, by: Viewer, now: datetime, key: 
         least = held.state.rules.turnout.least(listed) if present else listed
         need(printed >= least, _("至少要印 %(n)s 张。") % {"n": least})
         names = {post.key: held.by_strokes(post.names) for post in ballots.next_ballot(held.state).posts}
-        held.move("ballots_printed", names=names, printed=printed, listed=listed)
+        held.apply_entry("ballots_printed", {"names": names, "printed": printed, "listed": listed})
 
 
 def _seal(typed: str) -> str:
@@ -85,25 +85,27 @@ def hand_box(
     key: str = "",
 ) -> None:
     """Record that a ballot box was shown empty and sealed, or changed hands; `keepers` names its custodians."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         vote, names = voting.current(held.state, "voting"), marks.names(keepers)
         need(box in held.state.boxes and _seal(seal), _("请选票箱，写上封条号。"))
         need(len(set(map(name_key, names))) == len(names) >= 2, _("请写至少两位看管的人，名字之间用顿号隔开。"))
         for name in names:
-            held.need_apart(name)
+            held.require_no_conflict(name)
         before, moment = held.boxes[box].custody.filter(vote=vote.number).last(), at or now
         need(moment <= now + timedelta(minutes=5), _("这个时间还没有到。"))
         need(before is None or before.at.replace(second=0, microsecond=0) <= moment, _("这个时间比上一次交接还早。"))
         row = Custody(box=held.boxes[box], vote=vote.number, keepers="、".join(names), seal=_seal(seal), at=moment)
         need(len(row.keepers) <= 400 and len(row.seal) <= 40, _("写得太长了。"))
         # The public entry holds only the number of custodians and a digest, not their names.
-        held.move("box_handed", box=box, seal=row.seal, keepers=len(names), digest=custody_digest(row))
+        held.apply_entry(
+            "box_handed", {"box": box, "seal": row.seal, "keepers": len(names), "digest": custody_digest(row)}
+        )
         row.save()
 
 
-def _headcount(held: Held) -> dict[str, int | None]:
+def _headcount(held: ElectionTransaction) -> dict[str, int | None]:
     return dict(zip(("due", "present"), held.headcount, strict=True))
 
 
@@ -121,23 +123,26 @@ def open_box(
     key: str = "",
 ) -> None:
     """Record an opened box's ballot figures; in a hall the count then begins, unless they void the vote."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
-        held.move("box_opened", box=box, seal=_seal(seal), papers=[issued, spoiled, left, returned], **_headcount(held))
+        held.apply_entry(
+            "box_opened",
+            {"box": box, "seal": _seal(seal), "papers": [issued, spoiled, left, returned], **_headcount(held)},
+        )
         vote = held.state.running
         waits = vote and vote.phase == "voting" and held.state.rules.in_hall
         if vote and waits and not voting.judged(held.state, vote, *held.headcount).faults:
-            held.move("count_begun", **_headcount(held))
+            held.apply_entry("count_begun", {**_headcount(held)})
 
 
 def begin_count(*, number: str, mixed: bool, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept the boxes' figures and begin the count, or void the vote if the figures require it."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         voting.current(held.state, "voting")
-        held.move("count_begun", **_headcount(held))
+        held.apply_entry("count_begun", {**_headcount(held)})
         # Ballots of several boxes are mixed first: counting a small box alone would show who voted for whom.
         needless = len(held.state.boxes) == 1 or not held.state.running
         need(mixed or needless, _("请先把各箱的票倒在一起混匀，再分到各桌：小票箱单独计，就看得出谁选了谁。"))
@@ -145,9 +150,9 @@ def begin_count(*, number: str, mixed: bool, by: Viewer, now: datetime, key: str
 
 def void(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Declare the running vote void. The reason is public."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             # Or whoever runs it could annul a published result by ordering a recount first.
             recount = held.state.running and held.state.running.recounts
             need(not recount or by.ref == SYSTEM.ref or oversees(by, held.row), _("选举无效要由街道（乡镇）认定。"))
-            held.move("ballots_voided", reason=line(reason, 200, _("请写为什么。")))
+            held.apply_entry("ballots_voided", {"reason": line(reason, 200, _("请写为什么。"))})

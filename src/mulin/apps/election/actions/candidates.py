@@ -9,7 +9,7 @@ from datetime import date, datetime, timedelta
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.holding import Held, Who, holding, named
+from mulin.apps.election.actions.holding import ElectionTransaction, Who, election_transaction, named
 from mulin.apps.election.actions.voters import against_age
 from mulin.apps.election.life_events import name_vacancy
 from mulin.apps.election.models import Candidate, Pledge
@@ -36,13 +36,13 @@ def list_proposers(rules: Rules) -> tuple[Candidate.Proposer, ...]:
     return (_BY.SELF,) if rules.nomination == "self" else PROPOSERS[rules.body]
 
 
-def _candidate(held: Held, order: int) -> Candidate:
+def _candidate(held: ElectionTransaction, order: int) -> Candidate:
     if str(order) not in held.candidates:
         raise Http404
     return held.candidates[str(order)]
 
 
-def find_kin(held: Held, row: Candidate, said: Sequence[int]) -> list[str]:
+def find_kin(held: ElectionTransaction, row: Candidate, said: Sequence[int]) -> list[str]:
     """Return the keys of the candidates named as a candidate's close relatives or living at the same door."""
     rows = held.row.candidates.exclude(pk=row.pk)
     found = rows.filter(order__in=said)
@@ -51,16 +51,16 @@ def find_kin(held: Held, row: Candidate, said: Sequence[int]) -> list[str]:
     return [str(order) for order in found.values_list("order", flat=True)]
 
 
-def _check(held: Held, row: Candidate, checker: str, kin: Sequence[int] = ()) -> None:
+def _check(held: ElectionTransaction, row: Candidate, checker: str, kin: Sequence[int] = ()) -> None:
     row.checker = line(checker, 80, _("请写是谁审查的。"))
     row.save(update_fields=["checker"])  # first: with it a name that was written in stands, and cannot check itself
     for name in marks.names(row.checker):
-        held.need_apart(name)
+        held.require_no_conflict(name)
     named_kin = {"kin": find_kin(held, row, kin)} if kin else {}
-    held.move("candidate_checked", key=str(row.order), **named_kin)
+    held.apply_entry("candidate_checked", {"key": str(row.order), **named_kin})
 
 
-def _undo_checks(held: Held, row: Candidate) -> None:
+def _undo_checks(held: ElectionTransaction, row: Candidate) -> None:
     """Cancel the eligibility checks made by a new candidate or the household, except of those already elected."""
     elected = {key for keys in held.state.seated.values() for key in keys}
     rivals = held.row.candidates.filter(withdrawn=False).exclude(checker="").select_related("person")
@@ -72,12 +72,12 @@ def _undo_checks(held: Held, row: Candidate) -> None:
     for one in rivals:
         key = str(one.order)
         if one.checker in hers and held.state.runners[key].checked and key not in elected:
-            held.move("candidate_check_lapsed", key=key)
+            held.apply_entry("candidate_check_lapsed", {"key": key})
             said = f"审查您的{one.checker}，本人或者家里人也成了候选人，要换人再审查一次。您的提名不变。"
-            held.tell([one.person], said)
+            held.notify_people([one.person], said)
 
 
-def _set_apart(held: Held, row: Candidate) -> None:
+def _set_apart(held: ElectionTransaction, row: Candidate) -> None:
     """Refuse a new candidate who holds a proxy, and bar the candidate's household from running the election."""
     by, election = held.writer.by, held.row
     hers = election.voters.filter(person=row.person) if row.person else election.voters.filter(name=row.name)
@@ -106,8 +106,8 @@ def nominate(
     key: str = "",
 ) -> None:
     """Nominate a person for one or more posts; with `checker`, also record a passed eligibility check."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         (person, name), rules = named(who), held.state.rules
         need(proposer in list_proposers(rules), _("请选是谁提名的。"))
@@ -127,20 +127,22 @@ def nominate(
             proposers=proposers or 0,
         )
         _set_apart(held, row)
-        held.move(
+        held.apply_entry(
             "candidate_nominated",
-            key=str(row.order),
-            posts=[post for post in wording.POSTS if post in posts],
-            woman=woman,
-            kin=find_kin(held, row, kin),
-            proposer=proposer,
-            proposers=row.proposers,
-            digest=candidate_digest(row, []),
+            {
+                "key": str(row.order),
+                "posts": [post for post in wording.POSTS if post in posts],
+                "woman": woman,
+                "kin": find_kin(held, row, kin),
+                "proposer": proposer,
+                "proposers": row.proposers,
+                "digest": candidate_digest(row, []),
+            },
         )
         _undo_checks(held, row)
         if tidy(checker):
             _check(held, row, checker)
-        held.tell([person], "您被提名为候选人。不愿意参选，请告诉选举委员会。")
+        held.notify_people([person], "您被提名为候选人。不愿意参选，请告诉选举委员会。")
 
 
 @dataclass(frozen=True)
@@ -165,8 +167,8 @@ def nominate_several(
     key: str = "",
 ) -> None:
     """Nominate several people with the same proposer, all or none."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         need(nominees, _("请至少写一位。"))
         for one in nominees:
@@ -198,8 +200,8 @@ def describe(
     key: str = "",
 ) -> None:
     """Update a candidate's statement, pledges, close relatives, and the note that tells namesakes apart."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         row, state = _candidate(held, order), held.state
         before = (row.speech, [(one.text, one.due_on) for one in row.pledges.all()])
@@ -217,15 +219,15 @@ def describe(
         known = {one for pair in state.relatives if str(order) in pair for one in pair} - {str(order)}
         same = before == (row.speech, said) and woman == state.runners[str(order)].woman and known == set(relatives)
         fact = {"woman": woman, "kin": relatives, "digest": candidate_digest(row, rows), "note_only": same}
-        held.move("candidate_described", key=str(order), **fact)
+        held.apply_entry("candidate_described", {"key": str(order), **fact})
 
 
 def check(
     *, number: str, order: int, checker: str, by: Viewer, now: datetime, kin: Sequence[int] = (), key: str = ""
 ) -> None:
     """Record that a candidate was found eligible or, in a party election, confirmed by the higher body."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         row = _candidate(held, order)
         why = against_age(row.person, held.state.day, of_age=True) if row.person else ""
@@ -235,25 +237,25 @@ def check(
         if row.proposer == _BY.BALLOT:
             _set_apart(held, row)
             _undo_checks(held, row)
-        held.tell([row.person], f"经{row.checker}审查，您是正式候选人了。")
+        held.notify_people([row.person], f"经{row.checker}审查，您是正式候选人了。")
 
 
 def approve(*, number: str, orders: Sequence[int], checker: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Confirm several candidates as eligible at once, the most recommended first."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             for order in sorted(orders, key=lambda one: -preparing.count_recommendations(held.state, str(one))[0]):
                 check(number=number, order=order, checker=checker, by=by, now=now)
 
 
 def withdraw(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that a candidate withdrew, declined a seat or was found ineligible, with a public reason."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         row = _candidate(held, order)
-        held.move("candidate_withdrew", key=str(order), reason=line(reason, 120, _("请写为什么。")))
+        held.apply_entry("candidate_withdrew", {"key": str(order), "reason": line(reason, 120, _("请写为什么。"))})
         row.withdrawn = True
         row.save(update_fields=["withdrawn"])
         fill_vacancy(name_vacancy(row))
-        held.tell([row.person], f"记下了您不再是候选人：{tidy(reason)}")
+        held.notify_people([row.person], f"记下了您不再是候选人：{tidy(reason)}")

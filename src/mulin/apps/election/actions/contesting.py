@@ -9,7 +9,7 @@ from django.db.models import ProtectedError
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.holding import Held, holding
+from mulin.apps.election.actions.holding import ElectionTransaction, election_transaction
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import oversees
 from mulin.apps.election.rules.contesting import COMMITTEE, HIGHER
@@ -38,8 +38,8 @@ def object_to_result(
 ) -> None:
     """Record an objection to an election result, from a resident or taken down by staff; its text is private."""
     herself = person is not None and str(person.uuid) == by.person
-    with holding(number, by, now, key, admitted=herself) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key, check_permission=not herself) as held:
+        if held.is_replay:
             return
         words, day = paragraphs(text, 1000), on or local_day(now)
         need(words, _("请写哪里不对。"))
@@ -48,11 +48,11 @@ def object_to_result(
             waiting = held.row.objections.filter(person=person, ruling=None)
             need(not waiting.exists(), _("您有一件申诉正在处理，请等结果。"))
         row, sealed = seal(words)
-        held.move("result_objected", text=sealed, on=day.isoformat())
+        held.apply_entry("result_objected", {"text": sealed, "on": day.isoformat()})
         held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
 
 
-def _find_body(held: Held) -> str:
+def _find_body(held: ElectionTransaction) -> str:
     """Return whether the actor acts as the higher body or as the election committee."""
     by = held.writer.by
     return HIGHER if by.ref == SYSTEM.ref or oversees(by, held.row) else COMMITTEE
@@ -62,19 +62,21 @@ def answer_objection(
     *, number: str, order: int, upheld: bool, reason: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Uphold or reject an objection to an election result, with a public reason."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         objection, said = held.row.objections.filter(order=order).first(), line(reason, 200, _("请写为什么。"))
         if objection is None:
             raise Http404
         objection.ruling, sealed = seal(said)
-        held.move("result_ruled", order=order, upheld=upheld, reason=said, text=sealed, body=_find_body(held))
+        held.apply_entry(
+            "result_ruled", {"order": order, "upheld": upheld, "reason": said, "text": sealed, "body": _find_body(held)}
+        )
         objection.save(update_fields=["ruling"])
-        held.tell([objection.person], f"您对结果的异议{'成立' if upheld else '不成立'}：{said}")
+        held.notify_people([objection.person], f"您对结果的异议{'成立' if upheld else '不成立'}：{said}")
 
 
-def _end_new_offices(held: Held, today: date) -> list[int]:
+def _end_new_offices(held: ElectionTransaction, today: date) -> list[int]:
     """End the elected offices as of yesterday, deleting those too recent for that unless a record refers to them."""
     offices = [one.office for one in held.candidates.values() if one.office]
     keys = [one.pk for one in offices]
@@ -83,7 +85,7 @@ def _end_new_offices(held: Held, today: date) -> list[int]:
         last = max(today - A_DAY, office.starts_on + A_DAY)
         if office.ends_on and office.ends_on < today:
             continue
-        held.tell([office.person], f"选举结果撤销了，您的{office.title}职务从今天起终止。")
+        held.notify_people([office.person], f"选举结果撤销了，您的{office.title}职务从今天起终止。")
         Office.objects.filter(pk=office.pk).update(ends_on=last)
         if last >= today:
             with suppress(ProtectedError):
@@ -91,7 +93,7 @@ def _end_new_offices(held: Held, today: date) -> list[int]:
     return keys
 
 
-def _find_old_terms(held: Held, begun_on: date, new: list[int]) -> list[tuple[Office, str]]:
+def _find_old_terms(held: ElectionTransaction, begun_on: date, new: list[int]) -> list[tuple[Office, str]]:
     """Return the offices that were ended for the newly elected, each with its previous last day.
 
     Older entries do not list these offices, so they are then found by their end date.
@@ -103,7 +105,7 @@ def _find_old_terms(held: Held, begun_on: date, new: list[int]) -> list[tuple[Of
     return [(one, ended[str(one.uuid)]) for one in rows.filter(uuid__in=list(ended))]
 
 
-def _undo_offices(held: Held, begun_on: date) -> None:
+def _undo_offices(held: ElectionTransaction, begun_on: date) -> None:
     """Reinstate the previous office holders until a new body takes office, except those no longer eligible."""
     group, today = held.row.group, local_day(held.writer.now)
     locked(Group, pk=group.pk)
@@ -116,7 +118,7 @@ def _undo_offices(held: Held, begun_on: date) -> None:
         except Refusal:
             continue
         Office.objects.filter(pk=office.pk).update(ends_on=before if before >= today.isoformat() else None)
-        held.tell([office.person], f"选举结果撤销了，新一届上任以前，请您继续担任{office.title}。")
+        held.notify_people([office.person], f"选举结果撤销了，新一届上任以前，请您继续担任{office.title}。")
     if not held.state.rules.party:
         still_in = group.memberships.filter(ends_on=None).values("person")
         ended = group.memberships.filter(ends_on=begun_on - A_DAY, person__left_on=None).exclude(person__in=still_in)
@@ -126,28 +128,28 @@ def _undo_offices(held: Held, begun_on: date) -> None:
                 group.memberships.filter(pk=member.pk).update(ends_on=None)
 
 
-def _set_aside(held: Held, verb: str, reason: str, news: str, **fact: int) -> None:
+def _set_aside(held: ElectionTransaction, verb: str, reason: str, news: str, **fact: int) -> None:
     said, begun_on = line(reason, 200, _("请写为什么。")), held.state.begun_on
-    held.move(verb, reason=said, body=_find_body(held), **fact)
+    held.apply_entry(verb, {"reason": said, "body": _find_body(held), **fact})
     elected = {key for vote in held.state.votes if vote.result for keys in vote.result.seated.values() for key in keys}
     told = [one.person for key, one in held.candidates.items() if one.stands or key in elected]
     told += [one.person for one in held.row.objections.filter(order__in=held.state.result_objections)]
-    held.tell(list(dict.fromkeys(told)), f"{news}：{said}")
+    held.notify_people(list(dict.fromkeys(told)), f"{news}：{said}")
     if begun_on:
         _undo_offices(held, begun_on)
 
 
 def order_recount(*, number: str, vote: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Order a recount of one vote; once the elected have taken office, only the higher body may."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             _set_aside(held, "recount_ordered", reason, "要重新计票，原来公布的票数不再算数", vote=vote)
 
 
 def annul(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Annul an election, which only the higher body may do."""
-    with holding(number, by, now, key) as held:
+    with election_transaction(number, by=by, now=now, key=key) as held:
         if _find_body(held) != HIGHER:
             raise Http404
-        if not held.again:
+        if not held.is_replay:
             _set_aside(held, "election_annulled", reason, "认定选举无效，要重新投票")

@@ -15,7 +15,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.election.actions.holding import Held, Who, holding, named
+from mulin.apps.election.actions.holding import ElectionTransaction, Who, election_transaction, named
 from mulin.apps.election.life_events import name_vacancy
 from mulin.apps.election.models import Seat, Sheet, Table
 from mulin.apps.election.queries.file import table_digest
@@ -38,9 +38,9 @@ def code_of(seat: Seat) -> str:
     return canon.code(tokens.mac("seat", str(seat.uuid)), CODE_LENGTH)
 
 
-def _sit(held: Held, table: Table, role: str, who: Who) -> None:
+def _sit(held: ElectionTransaction, table: Table, role: str, who: Who) -> None:
     person, name = named(who)
-    held.need_apart(who)
+    held.require_no_conflict(who)
     if person:
         need(not person.left_on, _("按登记，%(name)s 已经迁出或者去世。") % {"name": name})
     for other in Seat.objects.filter(table__election=held.row, table__vote=table.vote).select_related("table"):
@@ -68,23 +68,23 @@ def seat_table(
     key: str = "",
 ) -> None:
     """Seat four people at a new counting table; `declared` confirms that none has a close relative standing."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         vote = voting.current(held.state, "voting", "counting")
         table = held.row.tables.create(vote=vote.number, order=len(vote.tables) + 1)
         for role, who in zip(Seat.Role.values, (caller, first, second, scrutineer), strict=True):
             _sit(held, table, role, who)
         need(declared, _("请问过每一位有没有近亲属当候选人。"))
-        held.move("table_seated", table=table.order, **({"on_paper": True} if on_paper else {}))
+        held.apply_entry("table_seated", {"table": table.order, **({"on_paper": True} if on_paper else {})})
 
 
 def relieve(
     *, number: str, seat: uuid.UUID, who: Who, declared: bool, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Give a counting table seat to another person, with a new access code that invalidates the old one."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         vote = voting.current(held.state, "voting", "counting")
         rows = Seat.objects.filter(table__election=held.row, table__vote=vote.number, uuid=seat)
@@ -95,20 +95,22 @@ def relieve(
         rows.update(relieved=True)
         fill_vacancy(name_vacancy(old))
         _sit(held, old.table, old.role, who)
-        held.move("seat_relieved", table=old.table.order, role=old.role)
+        held.apply_entry("seat_relieved", {"table": old.table.order, "role": old.role})
 
 
 @contextmanager
-def _at_table(seat: Seat, roles: tuple[str, ...], now: datetime, key: str = "") -> Iterator[Held]:
+def _at_table(seat: Seat, roles: tuple[str, ...], now: datetime, key: str = "") -> Iterator[ElectionTransaction]:
     """Lock the election of an active seat with one of these roles; the caller has checked the seat's code."""
-    with holding(seat.table.election.thread.number, SCRUTINEER, now, key, admitted=True) as held:
+    with election_transaction(
+        seat.table.election.thread.number, by=SCRUTINEER, now=now, key=key, check_permission=False
+    ) as held:
         if not Seat.objects.filter(pk=seat.pk, role__in=roles, relieved=False).exists():
             raise Http404
         need(len(held.state.votes) == seat.table.vote, _("这次计票已经结束了。"))
         yield held
 
 
-def _need_single_ballots(held: Held, seat: Seat) -> None:
+def _need_single_ballots(held: ElectionTransaction, seat: Seat) -> None:
     on_paper = held.state.votes[-1].on_paper
     need(seat.table.order not in on_paper, _("这一桌在纸上计票，只录合计。"))
 
@@ -182,32 +184,32 @@ def type_sheets(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datet
 def decide(*, seat: Seat, number: int, reading: tally.Reading, now: datetime, key: str = "") -> None:
     """Store the scrutineer's reading of a paper ballot, which overrides the typists even where they agree."""
     with _at_table(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
-        if held.again:
+        if held.is_replay:
             return
         _need_single_ballots(held, seat)
         text = _text(voting.current(held.state, "counting").ballot, reading)
         rows = seat.table.sheets.filter(number=number).exclude(first="").exclude(second="")
         need(rows.update(agreed=text, decided=True), _("第 %(n)s 张要等两个人都录了才能定。") % {"n": number})
-        held.move("ballot_decided", table=seat.table.order, number=number, struck=False)
+        held.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": False})
 
 
 def strike_last(*, seat: Seat, number: int, now: datetime, key: str = "") -> None:
     """Let the scrutineer delete a table's last ballot, which was typed although no such paper exists."""
     with _at_table(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
-        if held.again:
+        if held.is_replay:
             return
         _need_single_ballots(held, seat)
         last = seat.table.sheets.order_by("-number").first()
         if last is None or last.number != number:
             raise Refusal(_("第 %(n)s 张不是最后一张。") % {"n": number})
-        held.move("ballot_decided", table=seat.table.order, number=number, struck=True)
+        held.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": True})
         last.delete()
 
 
 def close_table(*, seat: Seat, now: datetime, key: str = "") -> None:
     """Close a counting table once every ballot has an agreed reading."""
     with _at_table(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
-        if held.again:
+        if held.is_replay:
             return
         _need_single_ballots(held, seat)
         if one := seat.table.sheets.filter(agreed="").order_by("number").first():
@@ -217,16 +219,17 @@ def close_table(*, seat: Seat, now: datetime, key: str = "") -> None:
                 else _("第 %(n)s 张只有一个人录了。")
             )
             raise Refusal(said % {"n": one.number})
-        held.move(
-            "table_closed", table=seat.table.order, papers=seat.table.sheets.count(), digest=table_digest(seat.table)
+        held.apply_entry(
+            "table_closed",
+            {"table": seat.table.order, "papers": seat.table.sheets.count(), "digest": table_digest(seat.table)},
         )
 
 
 def reopen_table(*, seat: Seat, now: datetime, key: str = "") -> None:
     """Reopen a closed counting table, because a ballot was found or a sum does not add up."""
     with _at_table(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
-        if not held.again:
-            held.move("table_reopened", table=seat.table.order)
+        if not held.is_replay:
+            held.apply_entry("table_reopened", {"table": seat.table.order})
             seat.table.sheets.filter(number=paper_sums.SHEET).delete()  # both enter the sums anew
 
 
@@ -250,4 +253,6 @@ def enter_sums(*, seat: Seat, sums: paper_sums.PaperSums, now: datetime) -> None
             sheet.agreed = sheet.first
         sheet.save()
         if sheet.agreed:
-            held.move("table_closed", table=seat.table.order, papers=sums.papers, digest=table_digest(seat.table))
+            held.apply_entry(
+                "table_closed", {"table": seat.table.order, "papers": sums.papers, "digest": table_digest(seat.table)}
+            )

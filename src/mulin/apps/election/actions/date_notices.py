@@ -6,7 +6,7 @@ from django.db.models import Q
 from django.urls import reverse
 from django.utils import translation
 
-from mulin.apps.election.actions.holding import Held
+from mulin.apps.election.actions.holding import ElectionTransaction
 from mulin.apps.election.models import Election
 from mulin.core.notifications import appointments
 from mulin.core.notifications.appointments import Change, Subject
@@ -25,7 +25,7 @@ STYLE = Style(
 )
 
 
-def get_slot(held: Held) -> Slot:
+def get_slot(held: ElectionTransaction) -> Slot:
     """Return the time and room of the vote."""
     return Slot(held.state.starts_at, place=held.state.room)
 
@@ -38,7 +38,7 @@ def list_concerned(row: Election) -> list[Person]:
     return [person for person in people if person]
 
 
-def announce_date(held: Held, before: Slot, after: Slot | None, why: str = "") -> None:
+def announce_date(held: ElectionTransaction, before: Slot, after: Slot | None, why: str = "") -> None:
     """Tell those concerned."""
     with translation.override("zh-hans"):
         subject = Subject(held.number, STYLE, str(held.row), reverse("election:election", args=[held.number]))

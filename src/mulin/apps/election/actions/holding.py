@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from django.http import Http404
 from django.utils import translation
 from django.utils.translation import gettext as _
 
@@ -25,9 +24,10 @@ from mulin.core.notifications.actions import Details
 from mulin.core.notifications.short_forms import Short
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_name
-from mulin.core.records import idempotency
-from mulin.core.records.locking import locked
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.locking import locked_or_404
+from mulin.core.records.models import Thread
+from mulin.core.records.transaction import FoldedTransaction, action_transaction
+from mulin.core.records.writing import Line, Writer
 from mulin.core.refusals import Refusal, need
 
 Who = Person | str  # a resident, or somebody known by name only
@@ -41,27 +41,33 @@ def columns(state: State) -> dict[str, Any]:
 
 
 @dataclass
-class Held(File):
-    """A locked election with its state; `again` is true if the form token was already used."""
+class ElectionTransaction(File, FoldedTransaction[State]):
+    """A locked election with its state."""
 
-    writer: Writer
-    again: bool = False
+    @property
+    def thread(self) -> Thread:
+        """Return the election's thread."""
+        return self.row.thread
 
-    def move(self, verb: str, **fact: Any) -> None:
-        """Write one entry, checking it against the rules, and update the election's row and thread."""
-        running = self.state.running
-        self.state = fold.step(self.state, self.writer.entry(self.row.thread, verb, fact))
+    def check_entry(self, entry: Line) -> State:
+        """Apply the election's rules."""
+        return fold.step(self.state, entry)
+
+    def project_entry(self, _entry: Line, before: State, /) -> None:
+        """Update the election's row and thread, and tell the candidates if the entry voided a vote."""
         changed = {name: value for name, value in columns(self.state).items() if getattr(self.row, name) != value}
         for name, value in changed.items():
             setattr(self.row, name, value)
         self.row.save(update_fields=changed)
         if (self.row.thread.state, self.row.thread.changed_at) != (self.row.phase, self.writer.now):
             self.writer.face(self.row.thread, state=self.row.phase)
-        if running and (vote := self.state.votes[-1]).phase == "void":  # three different steps can make it so
+        if before.running and (vote := self.state.votes[-1]).phase == "void":  # three different steps can make it so
             keys = sorted({key for _post, key in vote.ballot.lines} - vote.ballot.struck)
-            self.tell([self.candidates[key].person for key in keys], "这次投票作废了，要重新投，您还是候选人。")
+            self.notify_people(
+                [self.candidates[key].person for key in keys], "这次投票作废了，要重新投，您还是候选人。"
+            )
 
-    def need_apart(self, who: Who) -> None:
+    def require_no_conflict(self, who: Who) -> None:
         """Refuse a person who is a candidate or lives at the same door as one."""
         person, name = named(who)
         one = concerned(name, str(person.uuid) if person else "").filter(election=self.row).first()
@@ -82,7 +88,7 @@ class Held(File):
         """Return the person records of the candidates who have not withdrawn."""
         return [one.person for one in self.row.candidates.filter(withdrawn=False).select_related("person")]
 
-    def tell(self, people: list[Person | None], text: str) -> None:
+    def notify_people(self, people: list[Person | None], text: str) -> None:
         """Send a notification about the election to these people, skipping those without a record."""
         with translation.override("zh-hans"):
             said, short = f"{self.row}：{text}", Short(text, title=str(self.row))
@@ -96,17 +102,23 @@ def named(who: Who) -> tuple[Person | None, str]:
 
 
 @contextmanager
-def holding(number: str, by: Viewer, now: datetime, key: str = "", *, admitted: bool = False) -> Iterator[Held]:
-    """Lock an election and yield its transaction; `admitted` skips the check that the viewer runs the election."""
-    with writing(by=by, now=now) as writer:
-        row = locked(Election, *JOINS, thread__number=number)
-        if row is None:
-            raise Http404
-        if not admitted and by.ref != SYSTEM.ref:
-            gate.need(by, "run", row)
-        yield Held(row, fold.fold(writer.lines(row.thread)), writer, idempotency.claim(key, now=now) is not None)
+def election_transaction(
+    number: str, *, by: Viewer, now: datetime, key: str = "", check_permission: bool = True
+) -> Iterator[ElectionTransaction]:
+    """Lock an election for somebody who runs it; without `check_permission` the caller checks who may act."""
+
+    def lock(writer: Writer) -> ElectionTransaction:
+        row = locked_or_404(Election, *JOINS, thread__number=number)
+        return ElectionTransaction(writer, fold.fold(writer.lines(row.thread)), row)
+
+    def authorize(held: ElectionTransaction) -> None:
+        if by.ref != SYSTEM.ref:
+            gate.need(by, "run", held.row)
+
+    with action_transaction(lock, authorize if check_permission else None, by=by, now=now, key=key) as held:
+        yield held
 
 
-def need_live(held: Held) -> None:
+def need_live(held: ElectionTransaction) -> None:
     """Refuse if the election is over; for changes that write no entry and so bypass the rules."""
     need(not held.state.over, fold.OVER)

@@ -11,7 +11,7 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions.date_notices import announce_date, get_slot
-from mulin.apps.election.actions.holding import Held, columns, holding
+from mulin.apps.election.actions.holding import ElectionTransaction, columns, election_transaction
 from mulin.apps.election.actions.voters import against_age, find_registered
 from mulin.apps.election.models import Election, Voter
 from mulin.apps.election.policies import ENDED, VERB, recused
@@ -48,7 +48,7 @@ def _when(starts_at: datetime, room: str, place_path: str, now: datetime) -> dic
     return {"starts_at": starts_at.isoformat(), "room": name}
 
 
-def _convene(held: Held, now: datetime) -> None:
+def _convene(held: ElectionTransaction, now: datetime) -> None:
     """Call the representatives' meeting, listing them as at this election's last meeting, else from their group."""
     row, before = held.row, held.row.meeting
     how: dict[str, Any] = {"by": held.convenor, "now": now}
@@ -74,7 +74,7 @@ def _convene(held: Held, now: datetime) -> None:
     row.save(update_fields=["meeting"])
 
 
-def _enrol_members(held: Held) -> None:
+def _enrol_members(held: ElectionTransaction) -> None:
     """Start a party election's voter register with the adults who belong to the branch on election day."""
     day = held.state.day
     rows = held.row.group.memberships.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
@@ -131,10 +131,10 @@ def open_election(
         )
         row.save()
         writer.entry(row.thread, "election_opened", {**fact, "group": str(group.uuid)})
-        held = Held(row, state, writer)
+        held = ElectionTransaction(writer, state, row)
         if rules.in_hall:
             row.boxes.create(order=1, name="会场票箱")
-            held.move("box_added", box=1, mobile=False)
+            held.apply_entry("box_added", {"box": 1, "mobile": False})
         if rules.by_meeting:
             _convene(held, now)
         if rules.party:
@@ -143,16 +143,16 @@ def open_election(
     return row
 
 
-def _move(held: Held, when: dict[str, str]) -> None:
+def _move(held: ElectionTransaction, when: dict[str, str]) -> None:
     before = get_slot(held)
-    held.move("election_moved", **when)
+    held.apply_entry("election_moved", when)
     announce_date(held, before, get_slot(held))
 
 
 def move(*, number: str, starts_at: datetime, room: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Change an election's time or room; its meeting moves too, or is called anew if already over."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         _move(held, _when(starts_at, room, held.row.place.path, now))
         if (meeting := held.row.meeting) is None:
@@ -175,7 +175,7 @@ def on_meeting_called(event: MeetingCalled) -> None:
     row = Election.objects.filter(meeting__thread__number=event.meeting).exclude(phase__in=ENDED).first()
     if row is None or row.meeting is None:
         return
-    with holding(row.thread.number, SYSTEM, event.at) as held:
+    with election_transaction(row.thread.number, by=SYSTEM, now=event.at) as held:
         called = meeting_rules.fold(held.writer.lines(row.meeting.thread))  # its columns are not written yet
         if called and (held.state.starts_at, held.state.room) != (event.starts_at, called.room):
             _move(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
@@ -190,21 +190,21 @@ def refuse_candidate(meeting: Meeting, by: Viewer) -> None:
 
 def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel an election, and its meeting too if that has not begun and has no other agenda item."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
-        held.move("election_cancelled", reason=line(reason, 200, _("请写为什么取消。")))
+        held.apply_entry("election_cancelled", {"reason": line(reason, 200, _("请写为什么取消。"))})
         if held.state.starts_at > now:
             announce_date(held, get_slot(held), None, held.state.cancelled)
         else:
             appointments.drop([number], now=now)
-            held.tell(held.standing, f"取消了：{held.state.cancelled}")
+            held.notify_people(held.standing, f"取消了：{held.state.cancelled}")
         meeting = held.row.meeting
         if meeting and meeting.state == Meeting.State.NOTICED and meeting.agenda.count() == 1:
             meetings.cancel(number=meeting.thread.number, reason=reason, by=held.convenor, now=now)
 
 
-def put_up(held: Held, kind: str, on: date, where: str, photo: bytes | None) -> None:
+def put_up(held: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
     """Write the entry for one posted notice of a locked election, storing its photo if given."""
     said, sha256 = line(where, 200, _("请写贴在哪里。")), ""
     if photo:
@@ -215,7 +215,7 @@ def put_up(held: Held, kind: str, on: date, where: str, photo: bytes | None) -> 
         except BadFile as error:
             raise Refusal(str(error)) from error
     listed = {"listed": held.headcount[0]} if kind == "list" else {}
-    held.move("notice_hung", kind=kind, on=on.isoformat(), where=said, photo=sha256, **listed)
+    held.apply_entry("notice_hung", {"kind": kind, "on": on.isoformat(), "where": said, "photo": sha256, **listed})
 
 
 def hang(
@@ -231,8 +231,8 @@ def hang(
     key: str = "",
 ) -> None:
     """Record where and when an election notice was posted, along with any notices posted with it."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             kinds = list(dict.fromkeys([kind, *also]))
             # One photo shows them all, so it goes with a notice that keeps it off the web, if there is one.
             shown = next((one for one in kinds if one in preparing.NAMING), kind)

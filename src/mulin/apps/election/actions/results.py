@@ -13,7 +13,7 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions.candidates import find_kin
-from mulin.apps.election.actions.holding import Held, holding
+from mulin.apps.election.actions.holding import ElectionTransaction, election_transaction
 from mulin.apps.election.actions.opening import put_up
 from mulin.apps.election.models import Candidate, Pledge
 from mulin.apps.election.queries import count, plan
@@ -39,7 +39,7 @@ from mulin.core.refusals import need
 A_DAY = timedelta(days=1)
 
 
-def _write_in(held: Held, name: str, *, woman: bool, barred: bool) -> dict[str, Any]:
+def _write_in(held: ElectionTransaction, name: str, *, woman: bool, barred: bool) -> dict[str, Any]:
     """Create a candidate for a name written on ballots; a name shared with a candidate elects nobody.
 
     If exactly one voter or resident has the name, the candidate is linked to that person, who is then
@@ -61,7 +61,7 @@ def _write_in(held: Held, name: str, *, woman: bool, barred: bool) -> dict[str, 
     return fact | ({"kin": kin} if (kin := find_kin(held, row, ())) else {})
 
 
-def _join(held: Held, vote: Vote, joins: Sequence[tuple[str, str]]) -> dict[str, str]:
+def _join(held: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]) -> dict[str, str]:
     """Check that each write-in spelling merges into one like-sounding name that is not itself merged away."""
     joined, key_of = dict(joins), held.key_of(vote)
     alike = {(one.name, one.target) for one in suggest_joins(held, count.sums(held, vote))}
@@ -71,7 +71,7 @@ def _join(held: Held, vote: Vote, joins: Sequence[tuple[str, str]]) -> dict[str,
     return {spelling_digest(name): target for name, target in joined.items()}
 
 
-def _keep_sheets(held: Held, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
+def _keep_sheets(held: ElectionTransaction, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
     """Store the tally sheets' photos; a very small table's is for staff only, as it nearly reveals single ballots."""
     kept, alone = {}, {tables[0] for tables in voting.pooled(vote) if len(tables) == 1}
     for table in sorted(vote.on_paper & photos.keys()):
@@ -98,8 +98,8 @@ def announce(
     `women` and `barred` list the write-in names known to be women or ineligible. `joins` pairs spellings
     with the key of the name for which they count. `photos` shows the signed tally sheets, by table.
     """
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         vote = voting.current(held.state, "counting")
         need(not voting.against_result(vote), voting.against_result(vote))
@@ -111,10 +111,14 @@ def announce(
         vote = replace(vote, joined={digest: keys.get(target, target) for digest, target in vote.joined.items()})
         piles = [voting.pile_facts(Pile(tables, count.sums(held, vote, tables))) for tables in voting.pooled(vote)]
         more = {"joined": vote.joined, "photos": _keep_sheets(held, vote, photos or {})}
-        held.move("result_announced", piles=piles, written=written, **{name: one for name, one in more.items() if one})
+        held.apply_entry(
+            "result_announced", {"piles": piles, "written": written, **{name: one for name, one in more.items() if one}}
+        )
         if held.state.open_seats and not vote.recommending:
             again = {key for _post, key in ballots.next_ballot(held.state).lines}
-            held.tell([held.candidates[key].person for key in sorted(again)], "名额没有选满，下一次投票您还是候选人。")
+            held.notify_people(
+                [held.candidates[key].person for key in sorted(again)], "名额没有选满，下一次投票您还是候选人。"
+            )
 
 
 def term_ends(day: date, years: int) -> date:
@@ -126,25 +130,25 @@ def term_ends(day: date, years: int) -> date:
     return day.replace(year=day.year + years, day=1) + timedelta(days=day.day - 2)
 
 
-def _list_old(held: Held, today: date) -> list[Office]:
+def _list_old(held: ElectionTransaction, today: date) -> list[Office]:
     rows = held.row.group.offices.filter(Q(ends_on=None) | Q(ends_on__gte=today), starts_on__lte=today)
     return list(rows.select_related("group", "person").order_by("pk"))
 
 
-def _end_old(held: Held, today: date, now: datetime) -> None:
+def _end_old(held: ElectionTransaction, today: date, now: datetime) -> None:
     """End the previous term's offices as of yesterday, since an office is still held on its last day."""
     group = held.row.group
     for office in _list_old(held, today):
         last = max(today - A_DAY, office.starts_on + A_DAY)
         if office.ends_on is None or office.ends_on > last:
             end_office(office=office, on=last, by=SYSTEM, now=now)
-            held.tell([office.person], f"新一届上任了，您上一届的{office.title}任期到 {last} 为止。")
+            held.notify_people([office.person], f"新一届上任了，您上一届的{office.title}任期到 {last} 为止。")
     if held.state.rules.body == "committee":  # a branch keeps its members
         for one in group.memberships.filter(ends_on=None).select_related("person"):
             leave(group=group, person=one.person, on=max(today - A_DAY, one.starts_on), by=SYSTEM, now=now)
 
 
-def _tell_meeting(held: Held, now: datetime) -> None:
+def _tell_meeting(held: ElectionTransaction, now: datetime) -> None:
     meeting = held.row.meeting
     if meeting is None or meeting.state != Meeting.State.OPEN:
         return
@@ -166,8 +170,8 @@ def begin_offices(
     key: str = "",
 ) -> None:
     """Post the result, end the old offices, start the new ones today and turn dated pledges into matters."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         today, group, rules = local_day(now), held.row.group, held.state.rules
         put_up(held, "result", today, where, photo)
@@ -175,7 +179,7 @@ def begin_offices(
         fact: dict[str, Any] = {"ended": {str(one.uuid): str(one.ends_on or "") for one in _list_old(held, today)}}
         if rules.party:
             fact["approved_by"] = line(approved_by, 80, _("党组织的选举结果要经上级党委批准，请写批准单位和文号。"))
-        held.move("offices_begun", vacant=vacant, **fact)
+        held.apply_entry("offices_begun", {"vacant": vacant, **fact})
         against = list(against_offices(held, today))
         need(not against, "".join(against))
         _tell_meeting(held, now)
@@ -199,12 +203,14 @@ def begin_offices(
                     **term,
                 )
                 row.save(update_fields=["office"])
-                held.tell([row.person], f"您当选{title}，任期到 {term['ends_on']}。")
+                held.notify_people([row.person], f"您当选{title}，任期到 {term['ends_on']}。")
                 for one in held.pledges.get(row.pk, []):
                     if one.due_on and not one.number:
                         holder, due = f"{title}{office.holder_name}", max(one.due_on, today)
                         publish(PledgeMade(number, str(one.uuid), str(group.uuid), holder, one.text, due, by.ref, now))
-        held.tell([one.person for one in held.candidates.values() if one.stands and not one.office], "这次您没有当选。")
+        held.notify_people(
+            [one.person for one in held.candidates.values() if one.stands and not one.office], "这次您没有当选。"
+        )
 
 
 def on_pledge_taken(event: PledgeTaken) -> None:
@@ -214,6 +220,6 @@ def on_pledge_taken(event: PledgeTaken) -> None:
 
 def hand_over(*, number: str, on: date, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that the outgoing body handed its seals, files and accounts to the new one."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
-            held.move("work_handed_over", on=on.isoformat())
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
+            held.apply_entry("work_handed_over", {"on": on.isoformat()})

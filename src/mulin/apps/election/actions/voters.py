@@ -13,7 +13,7 @@ from uuid import UUID
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.holding import Held, Who, holding, named, need_live
+from mulin.apps.election.actions.holding import ElectionTransaction, Who, election_transaction, named, need_live
 from mulin.apps.election.models import Election, Voter
 from mulin.apps.election.rules import preparing, wording
 from mulin.apps.election.rules.usual import ADULT
@@ -55,7 +55,7 @@ def against_age(person: Person, day: date, *, of_age: bool) -> str:
     return ""
 
 
-def find_registered(held: Held, people: Sequence[Person]) -> dict[int | None, str]:
+def find_registered(held: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
     """Return a refusal text, by person id, for those on this register or another for the same kind of body."""
     row, keys = held.row, [one.pk for one in people]
     # Lock the people, in key order, so that two elections cannot register the same person at once.
@@ -74,19 +74,19 @@ def find_registered(held: Held, people: Sequence[Person]) -> dict[int | None, st
     }
 
 
-def _changed(held: Held, by: int) -> None:
+def _changed(held: ElectionTransaction, by: int) -> None:
     need_live(held)
     preparing.need_open_register(held.state, held.writer.now)
     if held.state.hung_on("list"):
-        held.move("voters_changed", by=by)
+        held.apply_entry("voters_changed", {"by": by})
 
 
 def enrol(
     *, number: str, people: Sequence[Who], ground: str, by: Viewer, now: datetime, of_age: bool = False, key: str = ""
 ) -> list[str]:
     """Add people to the voter register and return why any were left out; refuse if all were."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return []
         code, voters = held.state.rules.code, held.row.voters
         need(ground in GROUNDS[code], _("请选凭什么参加这里的选举。"))
@@ -115,7 +115,7 @@ def enrol(
     return left_out
 
 
-def _voter(held: Held, voter: UUID) -> Voter:
+def _voter(held: ElectionTransaction, voter: UUID) -> Voter:
     row = held.row.voters.select_related("person").filter(uuid=voter).first()
     if row is None:
         raise Refusal(_("这一位不在选民名单上。"))
@@ -124,26 +124,26 @@ def _voter(held: Held, voter: UUID) -> Voter:
 
 def strike(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove a voter and end the proxies given or held; once the list is posted, the voter is notified."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         row = _voter(held, voter)
         _changed(held, -1)
         givers = list(row.held.select_related("person"))
         if ended := len(givers) + (row.holder_id is not None):
-            held.move("proxy_changed", by=-ended)
-        held.tell([one.person for one in givers], "您委托的人不在选民名单上了，请另外委托。")
+            held.apply_entry("proxy_changed", {"by": -ended})
+        held.notify_people([one.person for one in givers], "您委托的人不在选民名单上了，请另外委托。")
         if row.holder:
-            held.tell([row.holder.person], f"{row.name}不在选民名单上了，不用再代为投票。")
+            held.notify_people([row.holder.person], f"{row.name}不在选民名单上了，不用再代为投票。")
         if held.state.hung_on("list") and row.person and not row.person.left_on:
-            held.tell([row.person], "您的名字从选民名单上去掉了。有意见，请找选举委员会。")
+            held.notify_people([row.person], "您的名字从选民名单上去掉了。有意见，请找选举委员会。")
         row.delete()
 
 
 def give_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that an absent voter has authorised another voter in writing to vote instead."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         rules, giver, taker = held.state.rules, _voter(held, voter), _voter(held, holder)
         rule, facts = (
@@ -161,29 +161,29 @@ def give_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, 
         )
         need(not stands, _("%(name)s 是候选人，不能接受委托。") % facts + rule)
         need(taker.held.count() < rules.proxies, _("%(name)s 已经接受了 %(n)s 位的委托。") % facts + rule)
-        held.move("proxy_changed", by=1, on=on.isoformat())
+        held.apply_entry("proxy_changed", {"by": 1, "on": on.isoformat()})
         giver.holder, giver.box = taker, None
         giver.save(update_fields=["holder", "box"])
-        held.tell([giver.person], f"记下了您委托{taker.name}代您投票。不是您的意思，请马上告诉选举委员会。")
-        held.tell([taker.person], f"{giver.name}委托您代为投票，请在您自己的投票站一起领票。")
+        held.notify_people([giver.person], f"记下了您委托{taker.name}代您投票。不是您的意思，请马上告诉选举委员会。")
+        held.notify_people([taker.person], f"{giver.name}委托您代为投票，请在您自己的投票站一起领票。")
 
 
 def take_back_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
     """Revoke a voter's proxy, so that the voter votes in person."""
-    with holding(number, by, now, key) as held:
-        if not held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             row = _voter(held, voter)
             need(row.holder_id, _("这一位没有委托别人。"))
-            held.move("proxy_changed", by=-1)
+            held.apply_entry("proxy_changed", {"by": -1})
             taker = row.holder.person if row.holder else None
-            held.tell([row.person, taker], f"{row.name}的委托撤回了，由本人投票。")
+            held.notify_people([row.person, taker], f"{row.name}的委托撤回了，由本人投票。")
             held.row.voters.filter(pk=row.pk).update(holder=None)
 
 
 def bring_box(*, number: str, voter: UUID, box: int | None, by: Viewer, now: datetime, key: str = "") -> None:
     """Assign a voter to a mobile ballot box, or with None back to the polling station; writes no entry."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         row = _voter(held, voter)
         need_live(held)
@@ -192,7 +192,7 @@ def bring_box(*, number: str, voter: UUID, box: int | None, by: Viewer, now: dat
         need(box is None or row.holder_id is None, _("这一位已经委托别人投票了。"))
         held.row.voters.filter(pk=row.pk).update(box=held.boxes[box] if box else None)
         if row.box_id != (held.boxes[box].pk if box else None):
-            held.tell([row.person], BROUGHT if box else NOT_BROUGHT)
+            held.notify_people([row.person], BROUGHT if box else NOT_BROUGHT)
 
 
 def object_to_list(
@@ -200,8 +200,8 @@ def object_to_list(
 ) -> None:
     """Record an objection to the posted voter list, from a resident or taken down by staff."""
     herself = person is not None and str(person.uuid) == by.person
-    with holding(number, by, now, key, admitted=herself) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key, check_permission=not herself) as held:
+        if held.is_replay:
             return
         words, day = paragraphs(text, 1000), on or local_day(now)
         need(words, _("请写哪里不对。"))
@@ -209,20 +209,22 @@ def object_to_list(
             waiting = held.row.objections.filter(person=person, ruling=None, order__in=held.state.list_objections)
             need(not waiting.exists(), _("您有一件申诉正在处理，请等结果。"))
         row, sealed = seal(words)
-        held.move("list_objected", text=sealed, on=day.isoformat())
+        held.apply_entry("list_objected", {"text": sealed, "on": day.isoformat()})
         held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
 
 
 def rule_on(*, number: str, order: int, upheld: bool, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record the ruling on an objection to the voter list; `enrol` and `strike` change the list itself."""
-    with holding(number, by, now, key) as held:
-        if held.again:
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         objection, words = held.row.objections.filter(order=order).first(), paragraphs(text, 1000)
         if objection is None:
             raise Http404
         need(words, _("请写内容。"))
         objection.ruling, sealed = seal(words)
-        held.move("list_ruled", order=order, upheld=upheld, text=sealed)
+        held.apply_entry("list_ruled", {"order": order, "upheld": upheld, "text": sealed})
         objection.save(update_fields=["ruling"])
-        held.tell([objection.person], "您对名单的申诉成立。" if upheld else "您对名单的申诉不成立，理由贴在公告栏。")
+        held.notify_people(
+            [objection.person], "您对名单的申诉成立。" if upheld else "您对名单的申诉不成立，理由贴在公告栏。"
+        )
