@@ -110,8 +110,8 @@ MOVED = {
 }
 # Names that changed together with their module.
 MEMBERS = {
-    "mulin.apps.voice.actions.moving": {"Moving": "Transition"},
-    "mulin.core.meetings.actions.moving": {"Moving": "Transition", "moving": "transition"},
+    "mulin.apps.voice.actions.moving": {"Moving": "MatterTransaction"},
+    "mulin.core.meetings.actions.moving": {"Moving": "MeetingTransaction", "moving": "meeting_transaction"},
     "mulin.portal.unchanged": {"kept": "cached_rows", "remembered": "cached_page"},
 }
 

@@ -36,7 +36,7 @@ from mulin.apps.voice.actions import (
 )
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.transition import take
+from mulin.apps.voice.actions.transition import lock_matter
 from mulin.apps.voice.models import Commitment, Learnt, Matter, Sheet, Voice
 from mulin.apps.voice.rules import petition
 from mulin.core.gate import Viewer
@@ -238,9 +238,9 @@ def test_answering(s: Scene) -> None:
     shared = open_matter(s)
     answering.promise(number=shared, what="换灯", due=day, by=unit, now=s.now)
     with writing(**s.system) as writer:
-        held = take(writer, shared)
+        held = lock_matter(writer, shared)
         promising.commit(held, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
-        held.settle()
+        held.save_and_notify()
     first = {"number": shared, "commitment": Commitment.objects.get(delivered_at=None, what="换灯").uuid}
     do(answering.propose_date, **first, due=day + timedelta(days=2), text="灯没到")
     do(answering.deliver, **first, text="换了", photos=[photos.Photo(photo())])

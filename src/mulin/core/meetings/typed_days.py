@@ -9,7 +9,7 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.meetings import rules
-from mulin.core.meetings.actions.transition import transition
+from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.projection import project_rows
 from mulin.core.records.day_corrections import (
@@ -31,7 +31,7 @@ def _list_days(row: Meeting) -> list[TypedDay]:
 def _follow(row: Meeting, _was: Mapping[str, Any], writer: Writer) -> None:
     before = rules.fold(lines_of(row.thread))
     assert before is not None  # noqa: S101  the row exists only behind its first entry
-    with transition(row.thread.number, by=writer.by, now=writer.now) as held:
+    with meeting_transaction(row.thread.number, by=writer.by, now=writer.now) as held:
         project_rows(held.meeting, before, held.state)
 
 

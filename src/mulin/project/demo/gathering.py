@@ -16,7 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.queries import officers
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions import Coming, Entitled
-from mulin.core.meetings.actions.transition import Transition
+from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Attendance, Invitation
 from mulin.core.people.models import Person
 from mulin.core.records.days import local_day, midnight
@@ -65,7 +65,7 @@ class Gathering:
     def _did(self, acts: int = 1) -> None:
         self.stage.done += acts
 
-    def kept(self, now: datetime) -> AbstractContextManager[Transition]:
+    def kept(self, now: datetime) -> AbstractContextManager[MeetingTransaction]:
         """Return a context manager that records the enclosed meeting steps in one transaction."""
         return meetings.keeping(self.number, by=self.by, now=now)
 

@@ -15,8 +15,10 @@ from mulin.apps.deliberation.projection import project
 from mulin.apps.deliberation.rules import room as rules
 from mulin.apps.deliberation.rules.state import Room
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.transition import Transition, transition
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
+from mulin.core.records.models import Thread
 from mulin.core.records.sealed import seal
+from mulin.core.records.transaction import FoldedTransaction
 from mulin.core.records.writing import Line
 
 LONGEST_GIST, LONGEST_TEXT = 4000, 2000
@@ -24,27 +26,34 @@ Row = TypeVar("Row", bound=Model)
 
 
 @dataclass
-class Acting:
-    """A locked meeting with its room state; `again` is true when the act is a replay."""
+class RoomTransaction(FoldedTransaction[Room]):
+    """The state of a meeting's room during one act, inside the `outer` transaction that has locked the meeting."""
 
-    held: Transition
-    room: Room
+    outer: MeetingTransaction
     act: str
     at: datetime
-    again: bool
     rows: dict[str, Model] = field(default_factory=dict)  # what this act has stored, by uuid
 
-    def say(self, verb: str, **fact: Any) -> Room:
-        """Check an event against the room's rules, write its entry, update the rows and return the new state."""
-        writer, before = self.held.writer, self.room
-        payload = {"act": self.act, "at": self.at.isoformat(), **fact}
-        line = Line(verb, writer.by.ref, "", writer.now, payload)
-        self.room = rules.step(before, self.held.state, line)
-        self.held.write(verb, payload)
-        self.rows |= project(self.held.meeting, before, self.room, self.rows)
-        return self.room
+    @property
+    def thread(self) -> Thread:
+        """Return the meeting's thread."""
+        return self.outer.thread
 
-    def sealed(self, text: str) -> dict[str, Any] | None:
+    def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Room:
+        """Apply an entry that also says which act it belongs to and when that happened."""
+        stamped = {"act": self.act, "at": self.at.isoformat(), **payload}
+        return super().apply_entry(verb, stamped, on_behalf_of=on_behalf_of)
+
+    def check_entry(self, entry: Line) -> Room:
+        """Apply the room's rules."""
+        return rules.step(self.state, self.outer.state, entry)
+
+    def project_entry(self, entry: Line, before: Room, /) -> None:
+        """Update the room's rows."""
+        self.outer.lines.append(entry)
+        self.rows |= project(self.outer.meeting, before, self.state, self.rows)
+
+    def seal_text(self, text: str) -> dict[str, Any] | None:
         """Store a text as an erasable row and return its reference for an entry, or None if the text is empty."""
         if not text:
             return None
@@ -52,18 +61,18 @@ class Acting:
         self.rows[str(row.uuid)] = row
         return named
 
-    def row(self, model: type[Row], name: uuid.UUID | str) -> Row:
+    def get_row(self, model: type[Row], name: uuid.UUID | str) -> Row:
         """Return the row with this uuid, querying only if this act has not just written it."""
         found = self.rows.get(str(name))
         return found if isinstance(found, model) else model._default_manager.get(uuid=name)  # noqa: SLF001 - public by name
 
 
 @contextmanager
-def acting(
+def room_transaction(
     number: str, *, by: Viewer, now: datetime, act: uuid.UUID | None = None, at: datetime | None = None
-) -> Iterator[Acting]:
+) -> Iterator[RoomTransaction]:
     """Lock the meeting with this number and yield a transaction with its current room state."""
     name = act or uuid.uuid4()
-    with transition(number, by=by, now=now, act=name) as held:
+    with meeting_transaction(number, by=by, now=now, act=name) as held:
         _meeting, room = rules.fold(held.lines)
-        yield Acting(held, room, str(name), at or now, held.again)
+        yield RoomTransaction(held.writer, room, held, str(name), at or now, earlier_result=held.earlier_result)

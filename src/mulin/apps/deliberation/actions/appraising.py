@@ -7,7 +7,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.acting import acting
+from mulin.apps.deliberation.actions.acting import room_transaction
 from mulin.apps.deliberation.models import Appraisal, Duty
 from mulin.core.access.queries import logins_of, works_for
 from mulin.core.events import CommitmentAppraised, publish
@@ -48,22 +48,24 @@ def appraise(
     at: datetime | None = None,
 ) -> Appraisal:
     """Record an attendee's appraisal of a duty; a speaker of the duty's matter thereby evaluates the matter too."""
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
             owed = Duty.objects.select_related("resolution__thread", "owner").filter(uuid=duty).first()
             if owed is None:
                 raise Refusal(_("没有这一项承诺。"))
-            room.say(
+            room.apply_entry(
                 "appraised",
-                item=item,
-                seat=str(seat),
-                duty=str(duty),
-                number=owed.number,
-                heard=heard,
-                solved=solved,
-                satisfied=satisfied,
+                {
+                    "item": item,
+                    "seat": str(seat),
+                    "duty": str(duty),
+                    "number": owed.number,
+                    "heard": heard,
+                    "solved": solved,
+                    "satisfied": satisfied,
+                },
             )
-            judge = room.row(Appraisal, room.act).seat
+            judge = room.get_row(Appraisal, room.act).seat
             # The seat is read from the row just written; a refusal here rolls the entry back.
             _refuse_own_work(owed, judge, by)
             if owed.number:
@@ -81,4 +83,4 @@ def appraise(
                         logins=tuple(sorted(logins_at(judge))),
                     )
                 )
-        return room.row(Appraisal, room.act)
+        return room.get_row(Appraisal, room.act)

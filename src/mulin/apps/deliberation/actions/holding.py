@@ -6,57 +6,64 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
 
 from mulin.apps.deliberation.models import Duty, Resolution, ResolvedMatter
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.permission import need_at
-from mulin.core.records import idempotency
 from mulin.core.records.days import end_of
 from mulin.core.records.locking import locked_or_404
-from mulin.core.records.writing import Line, Writer, writing
+from mulin.core.records.models import Thread
+from mulin.core.records.transaction import FoldedTransaction, action_transaction
+from mulin.core.records.writing import Line, Writer
 
 
 @dataclass
-class Held:
-    """A resolution locked by the running transaction, with its current state."""
+class ResolutionTransaction(FoldedTransaction[rules.Resolution]):
+    """A locked resolution with its state."""
 
-    writer: Writer
     row: Resolution
-    state: rules.Resolution
-    again: bool
 
-    def move(self, verb: str, **fact: Any) -> rules.Resolution:
-        """Check an event against the resolution's rules, write its entry and return the new state."""
-        said = Line(verb, self.writer.by.ref, "", self.writer.now, fact)
-        self.state = rules.step(self.state, said)
-        self.writer.entry(self.row.thread, verb, fact)
-        return self.state
+    @property
+    def thread(self) -> Thread:
+        """Return the resolution's thread."""
+        return self.row.thread
+
+    def check_entry(self, entry: Line) -> rules.Resolution:
+        """Apply the resolution's rules."""
+        return rules.step(self.state, entry)
 
 
 @contextmanager
-def holding(number: str, *, by: Viewer, now: datetime, key: str = "", need: bool = True) -> Iterator[Held]:
-    """Lock a resolution by number and yield its transaction; the rows and the thread are updated on exit."""
-    with writing(by=by, now=now) as writer:
+def resolution_transaction(
+    number: str, *, by: Viewer, now: datetime, key: str = "", check_permission: bool = True
+) -> Iterator[ResolutionTransaction]:
+    """Lock a resolution for somebody who may call meetings; its rows and its thread are updated at the end.
+
+    Without `check_permission` the caller checks who may act.
+    """
+
+    def lock(writer: Writer) -> ResolutionTransaction:
         row = locked_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
-        if need:
-            need_at(by, "meeting.call", row.place_path)
-        again = idempotency.claim(key, now=now) is not None
         state = rules.fold(writer.lines(row.thread))
         assert state is not None  # noqa: S101  the row exists only behind its first entry
-        held = Held(writer, row, state, again)
+        return ResolutionTransaction(writer, state, row)
+
+    def authorize(held: ResolutionTransaction) -> None:
+        need_at(by, "meeting.call", held.row.place_path)
+
+    check = authorize if check_permission else None
+    with action_transaction(lock, check, by=by, now=now, key=key, default_result=number) as held:
         yield held
-        if not again:
+        if not held.is_replay:
             project(held)
-            idempotency.settle(key, number)
 
 
 COLUMNS = ("state", "text", "posted_at", "posted_where", "posted_until", "in_force_at")
 
 
-def project(held: Held) -> None:
+def project(held: ResolutionTransaction) -> None:
     """Write a resolution's state to its rows and to the summary columns of its thread."""
     row, state, writer = held.row, held.state, held.writer
     for name in COLUMNS:

@@ -14,7 +14,7 @@ from django.db.models import Exists, OuterRef, Q
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from mulin.apps.deliberation.actions.holding import Held, holding
+from mulin.apps.deliberation.actions.holding import ResolutionTransaction, resolution_transaction
 from mulin.apps.deliberation.models import (
     Duty,
     Motion,
@@ -108,7 +108,7 @@ def _on(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tu
     return [row[2:] for row in rows.values_list("meeting", "order", *columns) if row[:2] in items]
 
 
-def _tell(held: Held, news: str, short: Short, *, on_matters: Iterable[str] = ()) -> None:
+def _tell(held: ResolutionTransaction, news: str, short: Short, *, on_matters: Iterable[str] = ()) -> None:
     """Send news of a resolution to everyone concerned with its agenda item or its matters.
 
     `on_matters` are matters on which the same news was just written: their speakers already hear of it
@@ -130,7 +130,7 @@ def _duties(rows: Iterable[Duty]) -> str:
     return "；".join(f"{one.owner.name}{day(one.due_on)}前{quote(one.what)}" for one in rows)
 
 
-def posted(held: Held) -> None:
+def posted(held: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is posted and open to objections."""
     state = held.state
     assert state.posted_until is not None  # noqa: S101  it was just posted
@@ -140,7 +140,7 @@ def posted(held: Held) -> None:
     _tell(held, f"{where}有异议可以到窗口说、写条子，或者在网上提。", short)
 
 
-def in_force(held: Held) -> None:
+def in_force(held: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is in force, listing each duty's unit and deadline."""
     numbers = {duty.number for duty in held.state.duties.values()}
     duties = _duties(held.row.duties.select_related("owner").order_by("due_on", "pk"))
@@ -149,14 +149,14 @@ def in_force(held: Held) -> None:
     )
 
 
-def done(held: Held, name: str, how: str = "") -> None:
+def done(held: ResolutionTransaction, name: str, how: str = "") -> None:
     """Notify the people concerned that a duty of a resolution is done."""
     duty = held.state.duties[name]
     short = Short("决议里的这一项办完了", title=brief(duty.what, TITLE), note=quote(how))
     _tell(held, f"里的“{brief(duty.what)}”办完了。{quote(how)}", short, on_matters=[duty.number])
 
 
-def explained(held: Held, number: str) -> None:
+def explained(held: ResolutionTransaction, number: str) -> None:
     """Notify that a matter's open duties end undone: its unit explained why, and nobody objected."""
     left = "；".join(brief(one.what, 30) for one in held.state.duties.values() if one.number == number and not one.done)
     if left:
@@ -164,7 +164,7 @@ def explained(held: Held, number: str) -> None:
         _tell(held, f"里的“{left}”办不了，原因写在 {number} 上。", short, on_matters=[number])
 
 
-def revoked(held: Held, on_matters: Iterable[str]) -> None:
+def revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
     """Notify the people concerned that a resolution was revoked, and why."""
     _tell(
         held,
@@ -181,7 +181,7 @@ def remind(*, now: datetime) -> None:
         resolution__state=Resolution.State.IN_FORCE, done_at=None, reminded_at=None, due_on__lte=local_day(now)
     ).exclude(Exists(ended))
     for number in sorted(set(due.values_list("resolution__thread__number", flat=True))):
-        with holding(number, by=SYSTEM, now=now) as held:
+        with resolution_transaction(number, by=SYSTEM, now=now) as held:
             rows = due.filter(resolution=held.row)
             if duties := _duties(rows.select_related("owner").order_by("pk")):
                 rows.update(reminded_at=now)

@@ -7,7 +7,7 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions import informing
-from mulin.apps.deliberation.actions.holding import holding
+from mulin.apps.deliberation.actions.holding import resolution_transaction
 from mulin.apps.deliberation.actions.recounting import on_sitting_changed
 from mulin.apps.deliberation.actions.remarks import on_remark_heard
 from mulin.apps.deliberation.models import Duty, Motion, ResolvedMatter
@@ -24,8 +24,8 @@ def _tell(number: str, verb: str, at: datetime, **more: bool) -> None:
     """Record a matter's event on every active resolution that covers the matter."""
     rows = ResolvedMatter.objects.filter(number=number, resolution__state__in=_RUNNING).order_by("resolution")
     for told in rows.values_list("resolution__thread__number", flat=True):
-        with holding(told, by=SYSTEM, now=at, need=False) as held:
-            held.move(verb, number=number, **more)
+        with resolution_transaction(told, by=SYSTEM, now=at, check_permission=False) as held:
+            held.apply_entry(verb, {"number": number, **more})
             if more.get("explained"):
                 informing.explained(held, number)
 
@@ -34,8 +34,10 @@ def on_kept(event: CommitmentDelivered) -> None:
     """Mark a resolution's duty as done when the commitment made from it is delivered."""
     row = Duty.objects.filter(uuid=event.commitment, done_at=None, resolution__state__in=_RUNNING).first()
     if row is not None:
-        with holding(row.resolution.thread.number, by=SYSTEM, now=event.at, need=False) as held:
-            held.move("duty_kept", duty=event.commitment)
+        with resolution_transaction(
+            row.resolution.thread.number, by=SYSTEM, now=event.at, check_permission=False
+        ) as held:
+            held.apply_entry("duty_kept", {"duty": event.commitment})
             informing.done(held, event.commitment)
 
 

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.acting import LONGEST_TEXT, acting
+from mulin.apps.deliberation.actions.acting import LONGEST_TEXT, room_transaction
 from mulin.apps.deliberation.actions.recounting import refuse_party
 from mulin.apps.deliberation.models import Motion
 from mulin.apps.deliberation.rules import counting
@@ -34,10 +34,12 @@ def move(
 ) -> Motion:
     """Put a motion before the meeting; with `amends`, an amendment that gives that motion's whole new text."""
     said = paragraphs(text, LONGEST_TEXT)
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
             changed = str(amends) if amends else ""
-            room.say("motion_moved", item=item, text=said, mover=str(mover) if mover else "", amends=changed)
+            room.apply_entry(
+                "motion_moved", {"item": item, "text": said, "mover": str(mover) if mover else "", "amends": changed}
+            )
         return Motion.objects.get(uuid=room.act)
 
 
@@ -52,9 +54,9 @@ def second(
     at: datetime | None = None,
 ) -> Motion:
     """Record who seconds a motion, refusing its own mover."""
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            room.say("motion_seconded", motion=str(motion), seat=str(seat))
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            room.apply_entry("motion_seconded", {"motion": str(motion), "seat": str(seat)})
             mover = Motion.objects.get(uuid=motion).mover  # in a later sitting she has another seat
             if mover.person_id and Attendance.objects.filter(uuid=seat, person=mover.person_id).exists():
                 raise Refusal(_("提议的人不能自己附议，要另外一位。"))
@@ -73,9 +75,9 @@ def amend(
 ) -> Motion:
     """Record the mover's own rewording of a motion; the earlier text stays in the register."""
     said = paragraphs(text, LONGEST_TEXT)
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            room.say("motion_amended", motion=str(motion), text=said)
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            room.apply_entry("motion_amended", {"motion": str(motion), "text": said})
         return Motion.objects.get(uuid=motion)
 
 
@@ -83,9 +85,9 @@ def withdraw(
     *, number: str, motion: UUID, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
 ) -> Motion:
     """Withdraw a motion before its votes are counted."""
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            room.say("motion_withdrawn", motion=str(motion))
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            room.apply_entry("motion_withdrawn", {"motion": str(motion)})
         return Motion.objects.get(uuid=motion)
 
 
@@ -93,9 +95,9 @@ def close_debate(
     *, number: str, motion: UUID, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
 ) -> Motion:
     """Close the debate on a motion so that it can be voted on."""
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            room.say("debate_closed", motion=str(motion))
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            room.apply_entry("debate_closed", {"motion": str(motion)})
         return Motion.objects.get(uuid=motion)
 
 
@@ -110,14 +112,14 @@ def count(
     at: datetime | None = None,
 ) -> Motion:
     """Record a motion's count of hands and ballots, judged against the attendance at time `at`."""
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            moved = room.room.motions.get(str(motion))
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            moved = room.state.motions.get(str(motion))
             if moved is None:
                 raise Refusal(_("没有这个动议。"))
             refuse_party(room, moved)
-            votable(room.held.state, moved.item, room.at)
-            made = counting.vote(room.held.state, moved.item, room.at, tuple(counts))
+            votable(room.outer.state, moved.item, room.at)
+            made = counting.vote(room.outer.state, moved.item, room.at, tuple(counts))
             plain = [counting.plain(one) for one in counts]
-            room.say("counted", motion=str(motion), counts=plain, **counting.written(made))
+            room.apply_entry("counted", {"motion": str(motion), "counts": plain, **counting.written(made)})
         return Motion.objects.get(uuid=motion)

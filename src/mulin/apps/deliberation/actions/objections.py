@@ -10,18 +10,17 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions import informing
 from mulin.apps.deliberation.actions.acting import LONGEST_TEXT
-from mulin.apps.deliberation.actions.holding import holding
+from mulin.apps.deliberation.actions.holding import resolution_transaction
 from mulin.apps.deliberation.actions.resolutions import revoke
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import paragraphs
 from mulin.core.meetings.actions.postponing import carry
-from mulin.core.meetings.actions.transition import transition
+from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.people.models import Person
 from mulin.core.people.phone import clean as clean_phone
 from mulin.core.places.permission import need_at
-from mulin.core.records import idempotency
 from mulin.core.records.calendar import fresh
 from mulin.core.records.days import local_day
 from mulin.core.records.sealed import seal
@@ -48,17 +47,19 @@ def object_to(
     said = paragraphs(text, LONGEST_TEXT)
     if not said or channel not in Channel.values:
         raise Refusal(_("请写哪里不同意、为什么。"))
-    with holding(number, by=by, now=now, need=False) as held:
+    with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         if channel == Channel.WEB:
             person = Person.objects.filter(uuid=by.person).first() if by.person else None
         elif not gate.may(by, "keep", held.row):
             need_at(by, "voice.record", held.row.place_path)
-        if (earlier := idempotency.claim(key, now=now)) is not None:
-            return _raised_before(held.row, earlier)
+        if held.earlier_result is not None:
+            return _raised_before(held.row, held.earlier_result)
         words, sealed = seal(said)
         order, due = len(held.state.objections) + 1, fresh().after(local_day(now), ANSWER_DAYS)
-        held.move("objection_raised", order=order, text=sealed, channel=channel, due=due.isoformat())
-        idempotency.settle(key, str(order))
+        held.apply_entry(
+            "objection_raised", {"order": order, "text": sealed, "channel": channel, "due": due.isoformat()}
+        )
+        held.store_result(str(order))
         who = {} if person else {"name": paragraphs(name, 120), "phone": clean_phone(phone)}
         return held.row.objections.create(
             order=order, text=words, channel=channel, at=now, due_on=due, person=person, **who
@@ -81,20 +82,20 @@ def answer_objections(
     row = gate.get(Resolution.objects.select_related("meeting__thread", "motion"), by, "read", thread__number=number)
     if not orders:
         raise Refusal(_("请选答复哪一条。"))
-    with transition(
+    with meeting_transaction(
         row.meeting.thread.number, by=by, now=now, key=key
     ) as meeting:  # always locked before its resolution
-        if meeting.again:
+        if meeting.is_replay:
             return
         chosen = row.objections.filter(order__in=orders)
-        with holding(number, by=by, now=now) as held:
+        with resolution_transaction(number, by=by, now=now) as held:
             # A web objection need not name a person, so the entries' actor is compared as well.
             raised = [one.payload for one in held.writer.lines(held.row.thread) if one.actor == by.ref]
             hers = any(fact.get("channel") == Channel.WEB and fact["order"] in orders for fact in raised)
             if hers or (by.person and chosen.filter(person__uuid=by.person).exists()):
                 raise Refusal(_("自己提的异议不能自己答复，请另一位同事或者街道来答复。"))
             for order in sorted(set(orders)):
-                held.move("objection_answered", order=order, upheld=upheld, reason=said)
+                held.apply_entry("objection_answered", {"order": order, "upheld": upheld, "reason": said})
         for one in chosen:
             informing.objection_answered(one, now)
         if upheld:

@@ -8,7 +8,7 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions import informing
-from mulin.apps.deliberation.actions.acting import LONGEST_GIST, acting
+from mulin.apps.deliberation.actions.acting import LONGEST_GIST, room_transaction
 from mulin.apps.deliberation.models import Opinion
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import paragraphs
@@ -31,9 +31,11 @@ def give(
     said = paragraphs(text, LONGEST_GIST)
     if not said:
         raise Refusal(_("请写意见的内容。"))
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            room.say("opinion_given", item=item, seat=str(seat), side=side, text=room.sealed(said))
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            room.apply_entry(
+                "opinion_given", {"item": item, "seat": str(seat), "side": side, "text": room.seal_text(said)}
+            )
         return Opinion.objects.get(uuid=room.act)
 
 
@@ -53,8 +55,8 @@ def answer(
     Every opinion must be answered before the resolution is posted.
     """
     said = paragraphs(reason, LONGEST_GIST)
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            room.say("opinion_answered", opinion=str(opinion), answer=answer, reason=said)
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            room.apply_entry("opinion_answered", {"opinion": str(opinion), "answer": answer, "reason": said})
             informing.opinion_answered(Opinion.objects.get(uuid=opinion), now)
         return Opinion.objects.get(uuid=opinion)

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.acting import Acting, acting
+from mulin.apps.deliberation.actions.acting import RoomTransaction, room_transaction
 from mulin.apps.deliberation.actions.resolutions import revoke
 from mulin.apps.deliberation.models import Motion, Resolution
 from mulin.apps.deliberation.rules import counting, speaking, state
@@ -25,13 +25,13 @@ ELECTING = ("选", "推荐", "推举", "提名", "担任", "聘", "罢免")  # a
 VOID = "表决时在场的人数不对，这次表决不算，下次重议。"
 
 
-def refuse_party(room: Acting, motion: state.Motion) -> None:
+def refuse_party(room: RoomTransaction, motion: state.Motion) -> None:
     """Refuse a vote count from the motion's mover, a person recused from its item, or a candidate it names."""
-    aside = {name for name, seat in room.held.state.seats.items() if motion.item in seat.conflicts}
-    if own_seats(room.held.meeting, [room.held.writer.by.ref]) & {motion.mover, *aside}:
+    aside = {name for name, seat in room.outer.state.seats.items() if motion.item in seat.conflicts}
+    if own_seats(room.outer.meeting, [room.outer.writer.by.ref]) & {motion.mover, *aside}:
         raise Refusal(_("这个动议是您提的，或者您要回避，票数请另一位同事登录来记。"))
-    subject = f"{room.held.state.items[motion.item].title} {motion.text}"
-    if any(word in subject for word in ELECTING) and any(name in subject for name in own_names(room.held.writer.by)):
+    subject = f"{room.outer.state.items[motion.item].title} {motion.text}"
+    if any(word in subject for word in ELECTING) and any(name in subject for name in own_names(room.outer.writer.by)):
         raise Refusal(_("这次表决的人选里有您，票数请另一位同事登录来记。"))
 
 
@@ -57,43 +57,45 @@ def correct_count(
         More counts were replaced than `based_on` says.
     """
     said = paragraphs(reason, LONGEST_REASON)
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            moved = room.room.motions.get(str(motion))
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            moved = room.state.motions.get(str(motion))
             if moved is None or moved.vote is None:
                 raise Refusal(_("这个动议还没有记过票数。"))
             if based_on not in {None, len(moved.earlier)}:
                 raise Changed(_("您打开以后，有人改过票数。请对照上面新的票数再保存一次。"))
             refuse_party(room, moved)
             # The corrected figures are judged against the attendance at the time of the original vote.
-            made = counting.vote(room.held.state, moved.item, moved.vote.at, tuple(counts))
+            made = counting.vote(room.outer.state, moved.item, moved.vote.at, tuple(counts))
             plain = [counting.plain(one) for one in counts]
-            room.say("count_corrected", motion=str(motion), counts=plain, reason=said, **counting.written(made))
+            room.apply_entry(
+                "count_corrected", {"motion": str(motion), "counts": plain, "reason": said, **counting.written(made)}
+            )
             if made.passed != moved.vote.passed and not moved.amends:
                 if Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED).exists():
                     raise Refusal(_("照新的票数，动议没有通过。它已经立成决议，请先撤销决议，再更正。"))
                 verdict = "通过" if made.passed else "没有通过"
-                correct_result(room.held, moved.item, f"票数更正以后，动议{verdict}：{moved.text}")
+                correct_result(room.outer, moved.item, f"票数更正以后，动议{verdict}：{moved.text}")
         return Motion.objects.get(uuid=motion)
 
 
 def reopen(*, number: str, motion: UUID, by: Viewer, now: datetime, act: UUID | None = None) -> Motion:
     """Reopen a motion whose vote was invalid; an agenda item already settled is postponed to another meeting."""
-    with acting(number, by=by, now=now, act=act) as room:
-        if not room.again:
-            moved = room.say("motion_reopened", motion=str(motion)).motions[str(motion)]
+    with room_transaction(number, by=by, now=now, act=act) as room:
+        if not room.is_replay:
+            moved = room.apply_entry("motion_reopened", {"motion": str(motion)}).motions[str(motion)]
             for row in Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED):
                 revoke(number=row.thread.number, reason=VOID, by=by, now=now)
             if not moved.amends:
-                correct_result(room.held, moved.item, VOID, postponed=True)
+                correct_result(room.outer, moved.item, VOID, postponed=True)
         return Motion.objects.get(uuid=motion)
 
 
 def on_sitting_changed(event: SittingChanged) -> None:
     """Clear the speaking queue and reopen the motions that a broken-off sitting could not validly decide."""
-    with acting(event.meeting, by=SYSTEM, now=event.at) as room:
-        if speaking.left_waiting(room.room, room.held.state):
-            room.say("queue_cleared")
-    for name, moved in room.room.motions.items():
-        if moved.state == "closed" or counting.questioned(room.held.state, moved):
+    with room_transaction(event.meeting, by=SYSTEM, now=event.at) as room:
+        if speaking.left_waiting(room.state, room.outer.state):
+            room.apply_entry("queue_cleared", {})
+    for name, moved in room.state.motions.items():
+        if moved.state == "closed" or counting.questioned(room.outer.state, moved):
             reopen(number=event.meeting, motion=UUID(name), by=SYSTEM, now=event.at)

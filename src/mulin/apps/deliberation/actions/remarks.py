@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.acting import acting
+from mulin.apps.deliberation.actions.acting import room_transaction
 from mulin.apps.deliberation.models import Remark
 from mulin.core.events import RemarkHeard, RemarkNoted, publish
 from mulin.core.gate import Viewer
@@ -52,12 +52,12 @@ def note(
     at: datetime | None = None,
 ) -> Remark:
     """Record something said at a meeting as a remark and as a voice of its speaker."""
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if room.again:
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if room.is_replay:
             return Remark.objects.get(uuid=room.act)
-        meeting = room.held.meeting
+        meeting = room.outer.meeting
         row = Attendance.objects.filter(meeting=meeting, uuid=seat).select_related("person").first() if seat else None
-        about = room.held.state.items[item].about if item in room.held.state.items else ""
+        about = room.outer.state.items[item].about if item in room.outer.state.items else ""
         noted = RemarkNoted(
             meeting=number,
             act=room.act,
@@ -72,5 +72,7 @@ def note(
             at=now,
         )
         heard = _voice_of(noted)
-        room.say("remark_noted", item=item, seat=str(seat) if seat else "", voice=heard.number, text=heard.text)
+        room.apply_entry(
+            "remark_noted", {"item": item, "seat": str(seat) if seat else "", "voice": heard.number, "text": heard.text}
+        )
         return Remark.objects.get(uuid=room.act)

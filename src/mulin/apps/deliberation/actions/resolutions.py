@@ -10,7 +10,7 @@ from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions import informing
-from mulin.apps.deliberation.actions.holding import Held, holding, project
+from mulin.apps.deliberation.actions.holding import ResolutionTransaction, project, resolution_transaction
 from mulin.apps.deliberation.models import Duty, Motion, Opinion, Resolution
 from mulin.apps.deliberation.rules import counting
 from mulin.apps.deliberation.rules import resolution as rules
@@ -22,7 +22,7 @@ from mulin.core.groups.models import Group
 from mulin.core.language import short_day
 from mulin.core.meetings.actions.calling import line, paragraphs
 from mulin.core.meetings.actions.reckoning import posted_until
-from mulin.core.meetings.actions.transition import transition
+from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.meetings.rules.validity import insist, why
 from mulin.core.places.permission import need_at
@@ -56,7 +56,7 @@ def resolve(
 
     `matters` are the threads it settles, besides the one its agenda item is about.
     """
-    with transition(number, by=by, now=now, key=key) as held:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
         row = Motion.objects.filter(uuid=motion, meeting=held.meeting).first()
         if row is None:
             raise Refusal(_("没有这个动议。"))
@@ -102,7 +102,7 @@ def resolve(
             state=state.state,
             passed_at=moved.vote.at,
         )
-        project(Held(held.writer, made, state, again=False))
+        project(ResolutionTransaction(held.writer, state, made))
         return made
 
 
@@ -124,17 +124,19 @@ def set_duty(
         raise Refusal(_("请选由谁来办。"))
     if not 0 <= budget < MOST_BUDGET:
         raise Refusal(_("预算的数字不对，请检查。"))
-    with holding(number, by=by, now=now, key=key) as held:
-        if not held.again:
+    with resolution_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             about = _numbers([matter])[0] if matter.strip() else ""
-            held.move(
+            held.apply_entry(
                 "duty_set",
-                duty=str(uuid.uuid4()),
-                owner=str(owner.uuid),
-                number=about,
-                what=said,
-                due=due.isoformat(),
-                budget=budget,
+                {
+                    "duty": str(uuid.uuid4()),
+                    "owner": str(owner.uuid),
+                    "number": about,
+                    "what": said,
+                    "due": due.isoformat(),
+                    "budget": budget,
+                },
             )
             meeting, _room = room_rules.fold(lines_of(held.row.meeting.thread))
             if due < (until := posted_until(counting.procedure_of(meeting), held.state.passed_at)):
@@ -145,10 +147,10 @@ def set_duty(
 
 def strike_duty(*, number: str, duty: UUID, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Delete a wrongly entered duty from a resolution that is not yet posted."""
-    with holding(number, by=by, now=now, key=key) as held:
-        if not held.again:
+    with resolution_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             known = held.state.duties.get(str(duty))
-            held.move("duty_struck", duty=str(duty), what=known.what if known else "")
+            held.apply_entry("duty_struck", {"duty": str(duty), "what": known.what if known else ""})
     return held.row
 
 
@@ -165,8 +167,8 @@ def post(
     """Record where and when a resolution was posted, with an optional photo; this starts its notice period."""
     place = line(where, LONGEST_WHERE, _("请写贴在哪里。"))
     hung = posted_at or now
-    with holding(number, by=by, now=now, key=key) as held:
-        if held.again:
+    with resolution_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return held.row
         meeting, room = room_rules.fold(lines_of(held.row.meeting.thread))
         moved = room.motions[held.state.motion]
@@ -178,36 +180,41 @@ def post(
             raise Refusal(_("还有 %(n)s 条意见没有答复；每条都要写采纳、部分采纳还是没有采纳，和理由。") % {"n": left})
         until = posted_until(procedure, hung)
         shown = _kept(held, photo, now) if photo else ""
-        held.move("resolution_posted", where=place, posted_at=hung.isoformat(), until=until.isoformat(), photo=shown)
+        held.apply_entry(
+            "resolution_posted",
+            {"where": place, "posted_at": hung.isoformat(), "until": until.isoformat(), "photo": shown},
+        )
         put_off_duties(held, until)
         informing.posted(held)
     return held.row
 
 
-def _unheard(held: Held) -> int:
+def _unheard(held: ResolutionTransaction) -> int:
     """Count the unanswered opinions on a resolution's matters at other meetings, such as an earlier hearing."""
     here = AgendaItem.objects.filter(meeting=OuterRef("meeting"), order=OuterRef("order"), about__in=held.state.matters)
     return Opinion.objects.filter(Exists(here), answer="").exclude(meeting=held.row.meeting).count()
 
 
-def _kept(held: Held, photo: bytes, now: datetime) -> str:
+def _kept(held: ResolutionTransaction, photo: bytes, now: datetime) -> str:
     return keep(held.row.thread, photo, role="posted", audience=Attachment.PUBLIC, now=now).sha256
 
 
-def put_off_duties(held: Held, first: date) -> None:
+def put_off_duties(held: ResolutionTransaction, first: date) -> None:
     """Postpone duties due before the `first` day they apply, keeping the days each had after the notice period."""
     for name, duty in held.state.duties.items():
         if duty.due < first:
             due = first + max(duty.due - (held.state.posted_until or first), timedelta())
-            held.move("duty_put_off", duty=name, what=duty.what, was=duty.due.isoformat(), due=due.isoformat())
+            held.apply_entry(
+                "duty_put_off", {"duty": name, "what": duty.what, "was": duty.due.isoformat(), "due": due.isoformat()}
+            )
 
 
 def put_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Put a resolution in force after its notice period; its duties become commitments on their matters."""
-    with holding(number, by=by, now=now, key=key) as held:
-        if held.again:
+    with resolution_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return held.row
-        held.move("resolution_in_force")
+        held.apply_entry("resolution_in_force", {})
         meeting, room = room_rules.fold(lines_of(held.row.meeting.thread))
         if doubt := counting.questioned(meeting, room.motions[held.state.motion]):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
@@ -231,7 +238,7 @@ def put_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Re
         promised = {said.payload["id"] for _thread, said in held.writer.pending if said.verb == "promised"}
         for name, duty in held.state.duties.items():
             if duty.number and name not in promised:
-                held.move("duty_detached", duty=name, what=duty.what)
+                held.apply_entry("duty_detached", {"duty": name, "what": duty.what})
         state, item = held.state, room.motions[held.state.motion].item
         publish(
             ResolutionTookEffect(number, state.meeting, item, tuple(state.matters), state.passed_at, now, state.text)
@@ -243,11 +250,11 @@ def put_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Re
 def finish_duty(*, number: str, duty: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Record how a duty that belongs to no matter was completed; the duty's unit may report this itself."""
     said = paragraphs(text, 2000)
-    with holding(number, by=by, now=now, key=key, need=False) as held:
+    with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         if not gate.visible(held.row.duties.filter(uuid=duty), by, "report").exists():
             need_at(by, "meeting.call", held.row.place_path)
-        if not held.again:
-            held.move("duty_done", duty=str(duty), text=said)
+        if not held.is_replay:
+            held.apply_entry("duty_done", {"duty": str(duty), "text": said})
             Duty.objects.filter(uuid=duty).update(done_text=said)
             informing.done(held, str(duty), said)
     return held.row
@@ -256,9 +263,9 @@ def finish_duty(*, number: str, duty: UUID, text: str, by: Viewer, now: datetime
 def revoke(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Revoke a resolution, which ends its open commitments and answers its open objections."""
     said = paragraphs(reason, 2000)
-    with holding(number, by=by, now=now, key=key) as held:
-        if not held.again:
-            held.move("resolution_revoked", reason=said)
+    with resolution_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
+            held.apply_entry("resolution_revoked", {"reason": said})
             matters = () if held.state.in_force_at else tuple(held.state.matters)
             publish(ResolutionRevoked(number, tuple(held.state.duties), by.ref, now, held.state.meeting, matters, said))
             informing.revoked(held, matters)

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.acting import acting
+from mulin.apps.deliberation.actions.acting import room_transaction
 from mulin.apps.deliberation.models import Remark, ResolvedMatter, Series, SeriesStep
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import add_item, open_meeting, waiting_for
@@ -38,10 +38,10 @@ def concerns(meeting: Meeting) -> dict[str, str]:
 
 def join(*, number: str, series: Series, by: Viewer, now: datetime) -> SeriesStep:
     """Make a meeting part of a series."""
-    with acting(number, by=by, now=now) as room:
+    with room_transaction(number, by=by, now=now) as room:
         order = series.steps.count() + 1
-        room.say("series_joined", series=str(series.uuid), order=order)
-        return SeriesStep.objects.create(series=series, meeting=room.held.meeting, order=order)
+        room.apply_entry("series_joined", {"series": str(series.uuid), "order": order})
+        return SeriesStep.objects.create(series=series, meeting=room.outer.meeting, order=order)
 
 
 def carry_on(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
-from mulin.apps.deliberation.actions.acting import LONGEST_GIST, acting
+from mulin.apps.deliberation.actions.acting import LONGEST_GIST, room_transaction
 from mulin.apps.deliberation.models import Speech
 from mulin.apps.deliberation.rules.asking import on_item
 from mulin.core.gate import Viewer
@@ -24,11 +24,11 @@ def ask(
     at: datetime | None = None,
 ) -> Speech:
     """Add an attendee to the speaking queue of an agenda item."""
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            on_item(room.held.state, item)  # not in the rules: entries stored without this check must still fold
-            room.say("speech_asked", item=item, seat=str(seat), side=side)
-        return room.row(Speech, room.act)
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            on_item(room.outer.state, item)  # not in the rules: entries stored without this check must still fold
+            room.apply_entry("speech_asked", {"item": item, "seat": str(seat), "side": side})
+        return room.get_row(Speech, room.act)
 
 
 def speak(
@@ -47,19 +47,19 @@ def speak(
 ) -> Speech:
     """Record a speech with its length and gist; `speech` is the speaker's request in the queue, if any."""
     said = paragraphs(gist, LONGEST_GIST)
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            on_item(room.held.state, item)
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            on_item(room.outer.state, item)
             fact = {"item": item, "seat": str(seat), "side": side, "seconds": seconds}
-            room.say("spoken", **fact, speech=str(speech) if speech else "", gist=room.sealed(said))
-        return room.row(Speech, speech or room.act)
+            room.apply_entry("spoken", {**fact, "speech": str(speech) if speech else "", "gist": room.seal_text(said)})
+        return room.get_row(Speech, speech or room.act)
 
 
 def waive(
     *, number: str, speech: UUID, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
 ) -> Speech:
     """Take an attendee's request out of the speaking queue."""
-    with acting(number, by=by, now=now, act=act, at=at) as room:
-        if not room.again:
-            room.say("speech_waived", speech=str(speech))
-        return room.row(Speech, speech)
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            room.apply_entry("speech_waived", {"speech": str(speech)})
+        return room.get_row(Speech, speech)

@@ -10,7 +10,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.acting import Acting, acting
+from mulin.apps.deliberation.actions.acting import RoomTransaction, room_transaction
 from mulin.apps.deliberation.rules import ticking
 from mulin.apps.deliberation.rules.state import Ticking
 from mulin.core.gate import Viewer
@@ -33,24 +33,27 @@ def list_options(
 ) -> Ticking:
     """Set an item's budget and its options with their costs, in fen; `anew` discards the earlier ballots."""
     facts = {"money": money, "options": [*map(list, options)], "most": most, "anew": anew}
-    return _step(acting(number, by=by, now=now, act=act, at=at), item, "options_listed", lambda _room: facts)
+    return _step(room_transaction(number, by=by, now=now, act=act, at=at), item, "options_listed", lambda _room: facts)
 
 
 def _step(
-    held: AbstractContextManager[Acting], item: int, verb: str, facts: Callable[[Acting], Mapping[str, Any]]
+    held: AbstractContextManager[RoomTransaction],
+    item: int,
+    verb: str,
+    facts: Callable[[RoomTransaction], Mapping[str, Any]],
 ) -> Ticking:
     """Write one ballot entry unless it is a replay; refuse if the recorder is recused from the item."""
     with held as room:
-        if not room.again:
-            aside = {name for name, seat in room.held.state.seats.items() if item in seat.conflicts}
-            hers = aside and aside & own_seats(room.held.meeting, [room.held.writer.by.ref])
+        if not room.is_replay:
+            aside = {name for name, seat in room.outer.state.seats.items() if item in seat.conflicts}
+            hers = aside and aside & own_seats(room.outer.meeting, [room.outer.writer.by.ref])
             need(not hers, _("这个议题您要回避，请另一位同事登录来记。"))
-            room.say(verb, item=item, **facts(room))
-        return ticking.of(room.room, item)
+            room.apply_entry(verb, {"item": item, **facts(room)})
+        return ticking.of(room.state, item)
 
 
-def _read(room: Acting, item: int, line: str) -> list[int] | str:
-    slip = ticking.read_slip(line, len(ticking.of(room.room, item).options))
+def _read(room: RoomTransaction, item: int, line: str) -> list[int] | str:
+    slip = ticking.read_slip(line, len(ticking.of(room.state, item).options))
     return slip if isinstance(slip, str) else list(slip)
 
 
@@ -58,7 +61,7 @@ def type_slips(
     *, number: str, item: int, text: str, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
 ) -> Ticking:
     """Record ballots on spending options, one per line, all or none."""
-    held, lines = acting(number, by=by, now=now, act=act, at=at), filter(str.strip, text.splitlines())
+    held, lines = room_transaction(number, by=by, now=now, act=act, at=at), filter(str.strip, text.splitlines())
     return _step(held, item, "slips_typed", lambda room: {"slips": [_read(room, item, line) for line in lines]})
 
 
@@ -74,5 +77,5 @@ def correct_slip(
     at: datetime | None = None,
 ) -> Ticking:
     """Correct one ballot on spending options; the ticks first entered stay in the register."""
-    held = acting(number, by=by, now=now, act=act, at=at)
+    held = room_transaction(number, by=by, now=now, act=act, at=at)
     return _step(held, item, "slip_corrected", lambda room: {"slip": slip, "ticks": _read(room, item, text)})

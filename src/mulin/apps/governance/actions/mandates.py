@@ -17,7 +17,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import queries
 from mulin.core.meetings.actions import conditions
 from mulin.core.meetings.actions.calling import line
-from mulin.core.meetings.actions.transition import transition
+from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.powers import delegable
 from mulin.core.places.models import Place
@@ -119,7 +119,7 @@ def classify(
 ) -> None:
     """Set an agenda item's subject and the party organisation's prior discussion, attaching any valid mandate."""
     with writing(by=by, now=now):
-        with transition(number, by=by, now=now) as held:
+        with meeting_transaction(number, by=by, now=now) as held:
             mandate = _covering(held.meeting, subject, now)
         conditions.classify(
             number=number,

@@ -15,7 +15,7 @@ from mulin.core.groups.models import Group, Kind, Membership, Office
 from mulin.core.groups.serving import Member
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.actions.eligibility import need_supervisor_in_chair
-from mulin.core.meetings.actions.transition import Transition, transition
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Capacity, Listed
 from mulin.core.notifications import direct
 from mulin.core.people.models import Person
@@ -33,8 +33,8 @@ def rate(
     *, number: str, votes: Mapping[Listed, Votes], by: Viewer, now: datetime, confirmed: bool = False, key: str = ""
 ) -> None:
     """Record or correct the appraisal votes for every committee member on the meeting's list."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         meeting = held.meeting
         day = local_day(meeting.starts_at or now)
@@ -61,7 +61,7 @@ def rate(
         audience.tell(rated, about=review.thread.number, text="对您的民主评议结果公布了。", now=now)
 
 
-def _review(held: Transition, day: date) -> Review:
+def _review(held: MeetingTransaction, day: date) -> Review:
     """Return a meeting's committee appraisal, creating it if needed, and refuse if it can no longer be changed."""
     meeting, state = held.meeting, held.state
     if state.procedure is None or not state.procedure.supervisor_chairs or state.opened_at is None:

@@ -18,7 +18,7 @@ from mulin.apps.voice.actions import promising
 from mulin.apps.voice.actions.clocks import due_day
 from mulin.apps.voice.actions.confidential import refuse_naming_in
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.actions.transition import Transition, take
+from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.accepting import TAKEN_BACK
@@ -33,9 +33,9 @@ from mulin.core.groups.models import Group
 from mulin.core.groups.queries import office_of_street
 from mulin.core.notifications import retracting
 from mulin.core.notifications.deadlines import Allowance, compute_deadline
-from mulin.core.records import attachments, idempotency, way_back
+from mulin.core.records import attachments, way_back
 from mulin.core.records.models import Attachment
-from mulin.core.records.writing import lines_of, writing
+from mulin.core.records.writing import lines_of
 from mulin.core.refusals import Refusal, need
 
 TO_JUDGE = Allowance(days=WINDOW_DAYS, working_days=5)  # a week of holidays must not pass before anybody can ring
@@ -44,25 +44,21 @@ TO_JUDGE = Allowance(days=WINDOW_DAYS, working_days=5)  # a week of holidays mus
 @contextmanager
 def _answering(
     number: str, by: Viewer, now: datetime, key: str = "", verb: str = "answer", *, told: Relayed | None = None
-) -> Iterator[tuple[Transition, bool]]:
-    """Lock a matter, check the permission and yield its transition and whether the form token was already used.
+) -> Iterator[MatterTransaction]:
+    """Lock a matter for a unit's answer, which a worker may record on its behalf.
 
     The permission is `answer` for the matter's holder, or `owe` for a unit that promised a part of it.
     `told` says who in the holding unit gave the answer, and when, where a worker records it for the unit.
     """
-    with writing(by=by, now=now) as writer:
-        used = idempotency.claim(key, now=now) is not None
-        transition = take(writer, number)
-        gate.need(by, verb, transition.matter)
+    with matter_transaction(number, verb, by=by, now=now, key=key) as transition:
         if str(transition.matter.holder.uuid) not in by.groups and gate.may(by, "answer", transition.matter):
-            writer.on_behalf_of = f"unit:{transition.matter.holder.uuid}"
+            transition.writer.on_behalf_of = f"unit:{transition.matter.holder.uuid}"
             transition.relayed = told.fact(now) if told else {}
-        yield transition, used
-        if not used:
-            idempotency.settle(key, number)
+        yield transition
+        transition.store_result(number)
 
 
-def _keep(transition: Transition, photos: Sequence[Photo], role: str) -> list[str]:
+def _keep(transition: MatterTransaction, photos: Sequence[Photo], role: str) -> list[str]:
     """Attach photos to the matter as public files and return their SHA-256 hashes."""
     kept = [
         attachments.keep(
@@ -86,21 +82,21 @@ def _said(text: str, why: str) -> str:
 
 def accept(*, number: str, by: Viewer, now: datetime, text: str = "", told: Relayed | None = None) -> Matter:
     """Record that the assigned unit accepts responsibility for a matter."""
-    with _answering(number, by, now, told=told) as (transition, _used):
-        transition.move("accepted", {"text": text.strip()})
-        return transition.settle()
+    with _answering(number, by, now, told=told) as transition:
+        transition.apply_entry("accepted", {"text": text.strip()})
+        return transition.save_and_notify()
 
 
 def decline(*, number: str, reason: str, by: Viewer, now: datetime, told: Relayed | None = None) -> Matter:
     """Decline a matter with a reason; it returns to the sub-district office at once and its deadline stays."""
     why = _said(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
-    with _answering(number, by, now, told=told) as (transition, _used):
+    with _answering(number, by, now, told=told) as transition:
         office = office_of_street()
         # The sub-district office is the last resort: there is nobody to return the matter to.
         if transition.matter.holder_id == office.pk:
             raise Refusal(_("街道办是兜底的，不能再退回。"))
-        transition.move("declined", {"reason": why, "back_to": str(office.uuid), "back_to_name": office.name})
-        return transition.settle()
+        transition.apply_entry("declined", {"reason": why, "back_to": str(office.uuid), "back_to_name": office.name})
+        return transition.save_and_notify()
 
 
 def promise(
@@ -112,11 +108,11 @@ def promise(
     permitted date applies.
     """
     said = _said(what, _("请写明承诺办什么。"))[:300]
-    with _answering(number, by, now, key, told=told) as (transition, used):
-        if used:
+    with _answering(number, by, now, key, told=told) as transition:
+        if transition.is_replay:
             return transition.matter
         promising.promise(transition, what=said, due=due, now=now)
-        return transition.settle()
+        return transition.save_and_notify()
 
 
 def propose_date(
@@ -127,11 +123,11 @@ def propose_date(
     A reason is required. Without `commitment`, the one that is due last is meant.
     """
     why = _said(text, _("请写明延期的原因。"))
-    with _answering(number, by, now, key, "owe") as (transition, used):
-        if used:
+    with _answering(number, by, now, key, "owe") as transition:
+        if transition.is_replay:
             return transition.matter
         promising.another_day(transition, promising.chosen(transition, commitment, by), due, why, now)
-        return transition.settle()
+        return transition.save_and_notify()
 
 
 def plan(
@@ -143,8 +139,8 @@ def plan(
     milestone, and to any date after a missed milestone.
     """
     what = _said(text, _("请写明下一步是什么。"))[:300]
-    with _answering(number, by, now, key, told=told) as (transition, used):
-        if used:
+    with _answering(number, by, now, key, told=told) as transition:
+        if transition.is_replay:
             return transition.matter
         fact, last = {"text": what, "due": due_day(due, now)}, promising.alone(transition, now)
         state = transition.state
@@ -152,8 +148,8 @@ def plan(
             last = min(last, last_day(state.own_due))
         if due > last:
             fact["until"] = last.isoformat()
-        transition.move("milestone", fact)
-        return transition.settle()
+        transition.apply_entry("milestone", fact)
+        return transition.save_and_notify()
 
 
 def report(*, number: str, text: str, by: Viewer, now: datetime, photos: Sequence[Photo] = (), key: str = "") -> Matter:
@@ -165,10 +161,10 @@ def report(*, number: str, text: str, by: Viewer, now: datetime, photos: Sequenc
         A photo cannot be kept.
     """
     what = _said(text, _("请写一句进展。"))
-    with _answering(number, by, now, key, "owe") as (transition, used):
-        if not used:
-            transition.move("progress", {"text": what, "photos": _keep(transition, photos, "before")})
-            transition.settle()
+    with _answering(number, by, now, key, "owe") as transition:
+        if not transition.is_replay:
+            transition.apply_entry("progress", {"text": what, "photos": _keep(transition, photos, "before")})
+            transition.save_and_notify()
         return transition.matter
 
 
@@ -195,8 +191,8 @@ def deliver(
     what = _said(text, _("请写明办成了什么样。"))
     if not (photos or without_photo):
         raise Refusal(_("请附上照片或单据。没有可拍的，勾上“不附照片”。"))
-    with _answering(number, by, now, key, "owe") as (transition, used):
-        if used:
+    with _answering(number, by, now, key, "owe") as transition:
+        if transition.is_replay:
             return transition.matter
         owed = Commitment.objects.select_related("owner").filter(uuid=commitment, matter=transition.matter).first()
         if owed is not None and str(owed.owner.uuid) not in by.groups:
@@ -205,7 +201,7 @@ def deliver(
             transition.writer.on_behalf_of = f"unit:{owed.owner.uuid}"
         window = compute_deadline(TO_JUDGE, now, rung=True)
         kept = _keep(transition, photos, "after")
-        transition.move(
+        transition.apply_entry(
             "delivered",
             {"id": str(commitment), "text": what, "photos": kept, "window_ends": window.isoformat(), **NEAREST},
         )
@@ -213,53 +209,53 @@ def deliver(
         publish(CommitmentDelivered(number, str(commitment), now))
         if not transition.state.open_promises:
             publish(MatterDelivered(number, now))
-        return transition.settle()
+        return transition.save_and_notify()
 
 
 def explain(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -> Matter:
     """Record why a matter cannot be resolved, and on what ground; its speakers may object."""
     why = _said(text, _("请用大白话说明为什么办不了。"))
     law = _said(ground, _("请写明依据：哪条规定，或者什么实际情况。"))
-    with _answering(number, by, now) as (transition, _used):
+    with _answering(number, by, now) as transition:
         window = compute_deadline(TO_JUDGE, now, rung=True)
-        transition.move("explained", {"text": why, "ground": law, "window_ends": window.isoformat()})
+        transition.apply_entry("explained", {"text": why, "ground": law, "window_ends": window.isoformat()})
         Commitment.objects.filter(matter=transition.matter, delivered_at__isnull=True, dropped_at__isnull=True).update(
             dropped_at=now
         )
-        return transition.settle()
+        return transition.save_and_notify()
 
 
 def reply(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Publish a unit's reply to the evaluations; a unit that held the matter before escalation may reply too."""
     what = _said(text, _("请写下答复。"))
-    with writing(by=by, now=now) as writer:
-        said_before = idempotency.claim(key, now=now) is not None
-        transition = take(writer, number)
+    with matter_transaction(number, None, by=by, now=now, key=key) as transition:
         formerly = by.groups & transition.state.owners
         if not formerly:
             gate.need(by, "answer", transition.matter)
         unit = Group.objects.get(uuid=min(formerly)) if formerly else transition.matter.holder
         if str(unit.uuid) not in by.groups:
-            writer.on_behalf_of = f"unit:{unit.uuid}"
-        if said_before:
+            transition.writer.on_behalf_of = f"unit:{unit.uuid}"
+        if transition.is_replay:
             return transition.matter
         if by.can("voice.read", transition.matter.place_path):  # a unit must not learn a name by trying it
             refuse_naming_in(transition.matter.pk, what)
-        transition.move("replied", {"text": what, "unit": unit.name})
-        return transition.settle()
+        transition.apply_entry("replied", {"text": what, "unit": unit.name})
+        return transition.save_and_notify()
 
 
 def want_call(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> CallRequest:
     """Ask the service counter to contact a matter's speaker for the unit."""
     what = _said(text, _("请写明要问什么、什么时候方便。"))[:300]
-    with _answering(number, by, now, key) as (transition, used):
+    with _answering(number, by, now, key) as transition:
         wanted = (
-            CallRequest.objects.filter(matter=transition.matter, text=what).order_by("-pk").first() if used else None
+            CallRequest.objects.filter(matter=transition.matter, text=what).order_by("-pk").first()
+            if transition.is_replay
+            else None
         )
         if wanted is not None:
             return wanted
-        transition.move("call_wanted", {})
-        transition.settle()
+        transition.apply_entry("call_wanted", {})
+        transition.save_and_notify()
         return CallRequest.objects.create(
             matter=transition.matter, unit=transition.matter.holder, text=what, asked_at=now
         )
@@ -282,17 +278,15 @@ def open_until(matter: Matter, viewer: Viewer, now: datetime) -> datetime | None
 
 def take_back(*, number: str, by: Viewer, now: datetime) -> int:
     """Undo a matter's acceptance and return how many speakers, already notified of it, get a correction."""
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, number)
+    with matter_transaction(number, "answer", by=by, now=now) as transition:
         matter, state = transition.matter, transition.state
-        gate.need(by, "answer", matter)
         at = way_back.need_in_time(state.acceptance.at if state.acceptance else None, now)
         need(_hers(state, by), _("这是单位自己签收的，要由他们自己撤回。"))
         if state.holder not in by.groups:
-            writer.on_behalf_of = f"unit:{state.holder}"
+            transition.writer.on_behalf_of = f"unit:{state.holder}"
         names = {"title": matter.title, "unit": matter.holder.name}
-        transition.move(TAKEN_BACK, {"unit": matter.holder.name})
-        transition.settle()
+        transition.apply_entry(TAKEN_BACK, {"unit": matter.holder.name})
+        transition.save_and_notify()
         with translation.override("zh-hans"):
             text = _("“%(title)s”：刚才记错了，%(unit)s还没有答应。事情还在办，时限不变。") % names
         return retracting.retract(retracting.news(number, at), text=text, now=now)
@@ -302,34 +296,31 @@ def hand_over(*, number: str, unit: Group, text: str, by: Viewer, now: datetime,
     """Ask another unit to take a matter over; until it agrees, the holder stays responsible and the clock runs."""
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, number)
-        gate.need(by, "answer", transition.matter)
-        if idempotency.claim(key, now=now) is not None:
+    with matter_transaction(number, "answer", by=by, now=now, key=key) as transition:
+        if transition.is_replay:
             return transition.matter
         holder = transition.matter.holder
         if str(holder.uuid) not in by.groups:
-            writer.on_behalf_of = f"unit:{holder.uuid}"
+            transition.writer.on_behalf_of = f"unit:{holder.uuid}"
         fact = {"to": str(unit.uuid), "to_name": unit.name, "holder_name": holder.name, "text": text.strip()[:300]}
-        transition.move("handover_proposed", fact)
-        idempotency.settle(key, number)
-        return transition.settle()
+        transition.apply_entry("handover_proposed", fact)
+        transition.store_result(number)
+        return transition.save_and_notify()
 
 
 def answer_handover(*, number: str, agreed: bool, text: str, by: Viewer, now: datetime) -> Matter:
     """Accept or refuse a proposed handover; a refused matter stays with its present holder."""
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, number)
+    with matter_transaction(number, None, by=by, now=now) as transition:
         if not transition.state.handover:
             raise Refusal(_("没有人申请转派这个事项。"))
         gate.need(by, "take", transition.matter)
         if transition.state.handover not in by.groups:
             if transition.state.holder in by.groups:
                 raise Refusal(_("要对方自己签收，转派的单位不能替它签收。"))
-            writer.on_behalf_of = f"unit:{transition.state.handover}"
+            transition.writer.on_behalf_of = f"unit:{transition.state.handover}"
         unit = Group.objects.filter(uuid=transition.state.handover).first()
         if unit is None:
             raise Http404
         fact = {"to": str(unit.uuid), "to_name": unit.name, "level": unit.level, "text": text.strip()[:300]}
-        transition.move("handover_accepted" if agreed else "handover_refused", fact)
-        return transition.settle()
+        transition.apply_entry("handover_accepted" if agreed else "handover_refused", fact)
+        return transition.save_and_notify()

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import speakers
 from mulin.apps.voice.actions.recordings import JUDGED
 from mulin.apps.voice.actions.taking import refuse_gone, take_voice
-from mulin.apps.voice.actions.transition import Transition
+from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries.staff import on_units_side
 from mulin.apps.voice.rules.matter import JUDGING
@@ -37,7 +37,7 @@ def still_counts(judged: Evaluation | None, voice: Voice, hows: Collection[str])
     return judged is not None and judged.voice_id == voice.pk and judged.how in hows and judged.matter.phase in JUDGING
 
 
-def _judged(held: Transition | None, voice: Voice, hows: Collection[str]) -> Evaluation | None:
+def _judged(held: MatterTransaction | None, voice: Voice, hows: Collection[str]) -> Evaluation | None:
     """Return the voice's evaluation of the current round while it can still be removed, or None."""
     if held is None or held.state.phase not in JUDGING:
         return None
@@ -45,7 +45,7 @@ def _judged(held: Transition | None, voice: Voice, hows: Collection[str]) -> Eva
     return rows.select_related("comment").first()
 
 
-def _refuse_owner(by: Viewer, held: Transition | None) -> None:
+def _refuse_owner(by: Viewer, held: MatterTransaction | None) -> None:
     if held is not None and held.state.phase in JUDGING and on_units_side(by, held.matter, held.state):
         raise Refusal(_("正在请大家评这件事：办事的单位不能改是谁说的，也不能去掉评议。"))
 

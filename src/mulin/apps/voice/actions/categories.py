@@ -13,13 +13,12 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.transition import take
+from mulin.apps.voice.actions.transition import matter_transaction
 from mulin.apps.voice.models import Category, Decision, Learnt, Matter
 from mulin.apps.voice.queries import categories
-from mulin.core import gate, shared_cache
+from mulin.core import shared_cache
 from mulin.core.gate import Viewer
 from mulin.core.records.days import local_day
-from mulin.core.records.writing import writing
 from mulin.core.refusals import Refusal
 
 CODE = re.compile(r"[a-z][a-z0-9-]{1,39}")
@@ -38,15 +37,13 @@ def recategorise(*, number: str, category: str, reason: str, by: Viewer, now: da
         raise Refusal(_("请选一个类别。"))
     if not reason.strip():
         raise Refusal(_("请写明为什么改类别。"))
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, number)
-        gate.need(by, "matter.open", transition.matter)
+    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
         was = transition.state.category
-        transition.move("recategorised", {"category": category, "was": was, "reason": reason.strip()})
+        transition.apply_entry("recategorised", {"category": category, "was": was, "reason": reason.strip()})
         Decision.objects.create(
             matter=transition.matter, kind=Decision.Kind.CORRECTED, category=category, was=was, by=by.ref, at=now
         )
-        return transition.settle()
+        return transition.save_and_notify()
 
 
 def set_category(

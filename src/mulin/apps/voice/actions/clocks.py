@@ -10,14 +10,13 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.projection import keep_days
-from mulin.apps.voice.actions.transition import Transition, take
+from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Commitment, Matter, ResponseClass
 from mulin.apps.voice.rules import clock
 from mulin.apps.voice.rules.clock import Allowance
 from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, Phase
 from mulin.apps.voice.rules.pausing import PAUSES
 from mulin.apps.voice.rules.promising import NEAREST
-from mulin.core import gate
 from mulin.core.events import MatterLate, publish
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import committee_of, office_of_street
@@ -56,7 +55,7 @@ def version_on(code: str, day: date) -> ResponseClass:
     return row
 
 
-def version_of(transition: Transition) -> ResponseClass:
+def version_of(transition: MatterTransaction) -> ResponseClass:
     """Return the version of the response class under which a matter was opened."""
     return ResponseClass.objects.get(code=transition.state.klass, starts_on=transition.state.klass_from)
 
@@ -71,7 +70,7 @@ def deadline(row: ResponseClass, start: datetime) -> datetime:
     return clock.due(start, allowance, _working(row) or clock.WEEKDAYS)
 
 
-def older(transition: Transition, recorded_at: datetime) -> str:
+def older(transition: MatterTransaction, recorded_at: datetime) -> str:
     """Return a matter's deadline in ISO form after an older voice joins it, or "" if the deadline is unaffected."""
     state, due = transition.state, transition.state.own_due
     if due is None or state.phase not in UNANSWERED or state.round > 1 or recorded_at >= state.clock_start:
@@ -85,9 +84,7 @@ def pause(*, number: str, reason: str, until: date, text: str, by: Viewer, now: 
     """Pause a matter's clock until a date, for a listed reason; the reason, date and actor are public."""
     if reason not in PAUSES:
         raise Refusal(_("挂起只能用列出的理由。"))
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, number)
-        gate.need(by, "matter.open", transition.matter)
+    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
         if by.groups & {transition.state.holder, *(one.owner for one in transition.state.open_promises)}:
             raise Refusal(_("承办单位不能自己挂起，请社区的同事来办。"))
         fact: dict[str, Any] = {"reason": reason, "until": due_day(until, now), "text": text.strip()}
@@ -101,21 +98,19 @@ def pause(*, number: str, reason: str, until: date, text: str, by: Viewer, now: 
                     ).isoformat()
                     for promise in transition.state.open_promises
                 }
-        transition.move("paused", fact)
+        transition.apply_entry("paused", fact)
         keep_days(transition.matter, transition.state)
-        return transition.settle()
+        return transition.save_and_notify()
 
 
 def resume(*, number: str, by: Viewer, now: datetime) -> Matter:
     """Resume the paused clock of a matter."""
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, number)
-        gate.need(by, "matter.open", transition.matter)
+    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
         _resume(transition, now)
-        return transition.settle()
+        return transition.save_and_notify()
 
 
-def _resume(transition: Transition, now: datetime) -> None:
+def _resume(transition: MatterTransaction, now: datetime) -> None:
     state = transition.state
     fact: dict[str, Any] = {"due": ""}
     if state.paused_at is not None and state.paused_until is not None and now < end_of(state.paused_until):
@@ -132,7 +127,7 @@ def _resume(transition: Transition, now: datetime) -> None:
                     if promise.unpaused
                 },
             )
-    transition.move("resumed", fact)
+    transition.apply_entry("resumed", fact)
     keep_days(transition.matter, transition.state)
 
 
@@ -147,10 +142,10 @@ def end_pauses(*, now: datetime) -> int:
     over = Matter.objects.filter(paused_until__lt=local_day(now), phase__in=[*LIVE])
     for number in over.order_by("pk").values_list("thread__number", flat=True):
         with writing(by=SYSTEM, now=now) as writer:
-            transition = take(writer, number)
+            transition = lock_matter(writer, number)
             if transition.state.paused_until is not None and end_of(transition.state.paused_until) <= now:
                 _resume(transition, now)
-                transition.settle()
+                transition.save_and_notify()
                 ended += 1
     return ended
 
@@ -168,7 +163,7 @@ def tell_late(*, now: datetime) -> int:
     for number, code, version, due, told in late:
         if clock.wanted(due, told, _hours(versions[code, version]), now=now):
             with writing(by=SYSTEM, now=now) as writer:
-                steps += _tell(take(writer, number), now)
+                steps += _tell(lock_matter(writer, number), now)
     return steps
 
 
@@ -188,16 +183,16 @@ def _find_missed(now: datetime) -> None:
     """Make the missed commitment the deadline of each matter that has one."""
     for number in _missed(now, local_day(now)):
         with writing(by=SYSTEM, now=now) as writer:
-            transition = take(writer, number)
-            transition.move("missed", {**NEAREST}, on_behalf_of="")
-            transition.settle()
+            transition = lock_matter(writer, number)
+            transition.apply_entry("missed", {**NEAREST}, on_behalf_of="")
+            transition.save_and_notify()
 
 
 def _hours(row: ResponseClass) -> tuple[int, ...]:
     return (row.tell_community, row.tell_office, row.tell_leaders)
 
 
-def _tell(transition: Transition, now: datetime) -> int:
+def _tell(transition: MatterTransaction, now: datetime) -> int:
     state, matter = transition.state, transition.matter
     # Checked again under the lock: the caller chose the matter from an unlocked query.
     if state.phase not in LIVE or not clock.wanted(state.due, state.told, _hours(version_of(transition)), now=now):
@@ -206,7 +201,7 @@ def _tell(transition: Transition, now: datetime) -> int:
     to = committee_of(matter.place_path) if step == clock.COMMUNITY else office_of_street()
     name = to.name + (clock.LEADERS_OF if step == clock.LEADERS else "")
     fact = {"step": step, "to": str(to.uuid), "to_name": name, "due": state.due.isoformat() if state.due else ""}
-    transition.move("late_told", fact, on_behalf_of="")
-    transition.settle()
+    transition.apply_entry("late_told", fact, on_behalf_of="")
+    transition.save_and_notify()
     publish(MatterLate(matter.thread.number, step, str(to.uuid), now))
     return 1

@@ -20,7 +20,7 @@ from mulin.apps.voice.actions.intake import take_voice
 from mulin.apps.voice.actions.judging import count_again
 from mulin.apps.voice.actions.opening import begin, join, wording
 from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.transition import Transition, take
+from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.voices import same_words
 from mulin.apps.voice.rules import clock
@@ -43,7 +43,7 @@ MOST = 2000  # letter-for-letter equal voices that one press joins
 
 
 def _joining(
-    transition: Transition, voice: Voice, reason: str, same: dict[str, str], *, follows: bool
+    transition: MatterTransaction, voice: Voice, reason: str, same: dict[str, str], *, follows: bool
 ) -> dict[str, Any]:
     number = voice.thread.number
     facts = {
@@ -70,7 +70,7 @@ def _waiting(voice: Voice) -> None:
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.get_state_display()})
 
 
-def _same(transition: Transition, voices: Sequence[Voice]) -> dict[str, str]:
+def _same(transition: MatterTransaction, voices: Sequence[Voice]) -> dict[str, str]:
     if not voices:
         return {}
     here = [number for number in transition.state.heard if number not in transition.state.following]
@@ -78,7 +78,7 @@ def _same(transition: Transition, voices: Sequence[Voice]) -> dict[str, str]:
 
 
 def tie(
-    writer: Writer, transition: Transition, voices: Sequence[Voice], reason: str, *, herself: bool = False
+    writer: Writer, transition: MatterTransaction, voices: Sequence[Voice], reason: str, *, herself: bool = False
 ) -> Matter:
     """Link already locked waiting voices to a matter and save the matter's new state.
 
@@ -88,13 +88,13 @@ def tie(
     same = _same(transition, [voice for voice in voices if not (herself and is_unknown(voice))])
     for voice in voices:
         facts = _joining(transition, voice, reason, same, follows=herself and is_unknown(voice))
-        transition.move("linked", facts | _write_limit(voice.hotline_limit))
+        transition.apply_entry("linked", facts | _write_limit(voice.hotline_limit))
         passing_on.of_voice(voice, writer.entry(voice.thread, "linked_to", {"matter": number}), writer)
     join(transition.matter, voices, by=writer.by, now=writer.now, reason=reason)
     Thread.objects.filter(pk__in=[voice.thread_id for voice in voices]).update(
         state=Voice.State.LINKED, due=None, continues_in=number, changed_at=writer.now
     )
-    return transition.settle()
+    return transition.save_and_notify()
 
 
 def link(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str = "", same: bool = False) -> Matter:
@@ -104,7 +104,7 @@ def link(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str = ""
     matter's clock and who evaluates it, so another community's matter needs the permission there as well.
     """
     with writing(by=by, now=now) as writer:
-        transition = take(writer, matter)
+        transition = lock_matter(writer, matter)
         row = take_voice(voice)
         gate.need(by, "matter.open", row)
         elsewhere = community_path(row.place_path) != community_path(transition.matter.place_path)
@@ -139,7 +139,7 @@ def link_own(*, voice: str, matter: str, by: Viewer, now: datetime) -> Matter:
     evaluate.
     """
     with writing(by=by, now=now) as writer:
-        transition = take(writer, matter)
+        transition = lock_matter(writer, matter)
         row = take_voice(voice)
         gate.need(by, "own", row)
         _waiting(row)
@@ -147,7 +147,7 @@ def link_own(*, voice: str, matter: str, by: Viewer, now: datetime) -> Matter:
         return tie(writer, transition, [row], HERSELF, herself=True)
 
 
-def _open_to(transition: Transition, voice: Voice) -> None:
+def _open_to(transition: MatterTransaction, voice: Voice) -> None:
     """Refuse a resident's own link to a matter that is finished or belongs to another community."""
     if transition.state.phase not in LIVE:
         raise Refusal(_("这件事已经办完或者了结了，不能再归进去。您的话会单独处理。"))
@@ -161,7 +161,7 @@ def say_too(*, about: str, record: Callable[[], Slip], by: Viewer, now: datetime
     A voice that cannot be linked (see `link_own`) waits for a worker on its own.
     """
     with writing(by=by, now=now) as writer:
-        transition = take(writer, about)
+        transition = lock_matter(writer, about)
         slip = record()
         if slip.voice.state == Voice.State.WAITING:
             with suppress(Refusal):
@@ -170,7 +170,7 @@ def say_too(*, about: str, record: Callable[[], Slip], by: Viewer, now: datetime
     return slip
 
 
-def leaving(transition: Transition, voice: Voice, reason: str) -> dict[str, Any]:
+def leaving(transition: MatterTransaction, voice: Voice, reason: str) -> dict[str, Any]:
     """Build the entry payload for unlinking a voice; if it was the oldest, the oldest remaining sets the clock."""
     state = transition.state
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
@@ -193,12 +193,12 @@ def unlink(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str) -
     if voice == matter:
         raise Refusal(_("这个事项就是从这条诉求立起来的，不能移出；可以合并到另一个事项。"))
     with writing(by=by, now=now) as writer:
-        transition = take(writer, matter)
+        transition = lock_matter(writer, matter)
         row = take_voice(voice)
         gate.need(by, "matter.open", row)
         if Matter.objects.filter(thread__number=voice).exists():
             raise Refusal(_("有一个事项就是从这条诉求立起来、后来并进来的：请用“取消合并”把它整件分出去。"))
-        transition.move("unlinked", leaving(transition, row, reason.strip()))
+        transition.apply_entry("unlinked", leaving(transition, row, reason.strip()))
         if transition.state.phase in JUDGING:
             judging.count_again(transition)
         part(transition.matter, [row], now=now)
@@ -206,7 +206,7 @@ def unlink(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str) -
         row.save(update_fields=["state", "due_at"])
         writer.entry(row.thread, "unlinked_from", {"matter": matter, "reason": reason.strip()})
         writer.face(row.thread, state=Voice.State.WAITING, due=row.due_at, continues_in="")
-        return transition.settle()
+        return transition.save_and_notify()
 
 
 def part(matter: Matter, voices: Sequence[Voice], *, now: datetime) -> None:
@@ -228,7 +228,7 @@ def _rows(numbers: Sequence[str]) -> list[Voice]:
     return list(Voice.objects.filter(thread__number__in=numbers).select_related("thread").order_by("pk"))
 
 
-def _keep_its_day(away: Transition, home: Transition, now: datetime) -> None:
+def _keep_its_day(away: MatterTransaction, home: MatterTransaction, now: datetime) -> None:
     """Refuse a merge that would hide a missed date, postpone one, or drop a commitment that a meeting resolved."""
     state, other, into = away.state, home.state, home.matter.thread.number
     if state.phase not in DATED or (due := state.own_due) is None:
@@ -260,24 +260,24 @@ def merge(*, number: str, into: str, by: Viewer, now: datetime, reason: str) -> 
         raise Refusal(_("请写明为什么合并。"))
     with writing(by=by, now=now) as writer:
         # Lock in the order of the numbers, so that two opposite merges cannot deadlock.
-        first, second = (take(writer, name) for name in sorted((number, into)))
+        first, second = (lock_matter(writer, name) for name in sorted((number, into)))
         away, home = (first, second) if first.matter.thread.number == number else (second, first)
         gate.need(by, "matter.open", away.matter)
         gate.need(by, "matter.open", home.matter)
         _keep_its_day(away, home, now)
         due = away.state.due if away.state.phase in UNANSWERED else None
-        away.move("merged", {"into": into, "reason": reason.strip()})
+        away.apply_entry("merged", {"into": into, "reason": reason.strip()})
         voices = _rows(away.state.voices)
         follow = away.state.following
         same = _same(home, [row for row in voices if row.thread.number not in follow])
         for row in voices:
             facts = _joining(home, row, reason.strip(), same, follows=row.thread.number in follow)
-            home.move("linked", facts | _write_limit(away.state.limits.get(row.thread.number)))
+            home.apply_entry("linked", facts | _write_limit(away.state.limits.get(row.thread.number)))
         if due and home.state.due and home.state.phase in UNANSWERED and due < home.state.due:
             raise _put_off(due, into)
         _carry(voices, away=away.matter, home=home.matter, by=by, now=now, reason=reason.strip())
-        away.settle()
-        return home.settle()
+        away.save_and_notify()
+        return home.save_and_notify()
 
 
 def unmerge(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
@@ -289,12 +289,10 @@ def unmerge(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
     """
     if not reason.strip():
         raise Refusal(_("请写明为什么要分开。"))
-    with writing(by=by, now=now) as writer:
-        away = take(writer, number)
-        gate.need(by, "matter.open", away.matter)
+    with matter_transaction(number, "matter.open", by=by, now=now) as away:
         if away.state.phase is not Phase.MERGED:
             raise Refusal(_("这件事没有并入别的事。"))
-        home = take(writer, away.state.merged_into)
+        home = lock_matter(away.writer, away.state.merged_into)
         if home.state.phase is Phase.MERGED:
             raise Refusal(
                 _("它并入的 %(home)s 后来又并入了 %(third)s：请先把 %(home)s 分开。")
@@ -302,23 +300,23 @@ def unmerge(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
             )
         voices = [row for row in _rows(away.state.voices) if row.thread.number in home.state.voices]
         for name in sorted(set(away.state.voices) - {row.thread.number for row in voices}):
-            away.move("unlinked", {"voice": name, "reason": reason.strip()})
+            away.apply_entry("unlinked", {"voice": name, "reason": reason.strip()})
         judged = len(home.state.counted)
         for row in voices:
-            home.move("unlinked", leaving(home, row, reason.strip()) | {"back_to": number})
+            home.apply_entry("unlinked", leaving(home, row, reason.strip()) | {"back_to": number})
         _carry(voices, away=home.matter, home=away.matter, by=by, now=now, reason=reason.strip())
         for name in (row.thread.number for row in voices):  # a hotline's deadline may have changed meanwhile
             if (end := home.state.limits.get(name)) != away.state.limits.get(name):
-                away.move(DUE_SET, {"voice": name, "due": end.isoformat() if end else ""})
+                away.apply_entry(DUE_SET, {"voice": name, "due": end.isoformat() if end else ""})
         due = away.state.stood_due or deadline(version_of(away), away.state.clock_start)
         phase = str(away.state.stood or Phase.OPEN)
-        away.move("unmerged", {"due": due.isoformat(), "phase": phase, "reason": reason.strip()})
+        away.apply_entry("unmerged", {"due": due.isoformat(), "phase": phase, "reason": reason.strip()})
         marking.mark(away, judge=away.state.following - home.state.following)
-        away.marks = {}  # its voices are tied anew
+        away.saved_marks = {}  # its voices are tied anew
         if judged != len(home.state.counted) or home.state.phase in JUDGING:
             judging.count_again(home)
-        home.settle()
-        return away.settle()
+        home.save_and_notify()
+        return away.save_and_notify()
 
 
 def split(
@@ -343,9 +341,7 @@ def split(
     if not reason:
         raise Refusal(_("请写明为什么要拆开。"))
     text = wording(title=title, description=description, category=category, klass=klass)
-    with writing(by=by, now=now) as writer:
-        old = take(writer, number)
-        gate.need(by, "matter.open", old.matter)
+    with matter_transaction(number, "matter.open", by=by, now=now) as old:
         rows = sorted((take_voice(name) for name in sorted({*voices})), key=lambda row: (row.recorded_at, row.pk))
         if not rows:
             raise Refusal(_("请勾选要拆出去的诉求。"))
@@ -353,21 +349,21 @@ def split(
             raise Refusal(_("有一个事项就是从其中一条诉求立起来的，它不能单独拆出去。"))
         follow = [row.thread.number for row in rows if row.thread.number in old.state.following]
         for row in rows:
-            old.move("unlinked", leaving(old, row, reason))
+            old.apply_entry("unlinked", leaving(old, row, reason))
         first, level = rows[0], old.state.level
         new = first.thread.number
-        writer.entry(old.matter.thread, "split", {"into": new, "count": len(rows), "reason": reason})
+        old.writer.entry(old.matter.thread, "split", {"into": new, "count": len(rows), "reason": reason})
         part(old.matter, rows, now=now)
         holder = old.matter.holder if level else committee_of(first.place_path)
         more: dict[str, Any] = {"follow": follow} if follow else {}
         more["limits"] = {name: end for name, end in old.state.limits.items() if name in voices}
-        transition = begin(writer, rows, text, holder=holder, level=level, out_of=number, reason=reason, **more)
+        transition = begin(old.writer, rows, text, holder=holder, level=level, out_of=number, reason=reason, **more)
         for row in rows[1:]:
-            writer.entry(row.thread, "linked_to", {"matter": new})
-            writer.face(row.thread, continues_in=new)
+            old.writer.entry(row.thread, "linked_to", {"matter": new})
+            old.writer.face(row.thread, continues_in=new)
         decide(transition.matter, category, by=by, now=now)
         if old.state.phase in JUDGING:
             count_again(old)
-        old.settle()
+        old.save_and_notify()
         publish(MatterOpened(new, text.title, transition.matter.place_path, now))
-        return transition.settle()
+        return transition.save_and_notify()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import AbstractContextManager
 from datetime import date, datetime, timedelta
 
 from django.db import transaction
@@ -14,7 +15,7 @@ from mulin.apps.voice.actions import marking, recordings
 from mulin.apps.voice.actions.clocks import deadline, version_of
 from mulin.apps.voice.actions.photos import Photo, keep_hers
 from mulin.apps.voice.actions.taking import for_whom, refuse_gone, take_voice
-from mulin.apps.voice.actions.transition import Transition, take
+from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.staff import answers_for_it, on_units_side
 from mulin.apps.voice.queries.voices import known_better
@@ -32,17 +33,18 @@ from mulin.core.records import search as search_index
 from mulin.core.records.days import local_day
 from mulin.core.records.sealed import seal
 from mulin.core.records.sound import Sound
+from mulin.core.records.transaction import action_transaction
 from mulin.core.records.writing import writing
 from mulin.core.refusals import Refusal, need
 
 
-def refuse_writer(ref: str, transition: Transition) -> None:
+def refuse_writer(ref: str, transition: MatterTransaction) -> None:
     """Refuse to let the worker who recorded a unit's answer also record its evaluation."""
     if ref in transition.state.writers:
         raise Refusal(_("这个事项的签收、承诺或办结是您替单位记的，回访请换一位同事来登记。"))
 
 
-def _may_judge(by: Viewer, voice: Voice, transition: Transition, how: str) -> None:
+def _may_judge(by: Viewer, voice: Voice, transition: MatterTransaction, how: str) -> None:
     if by.groups & transition.state.owners:
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
     if answers_for_it(voice, transition.matter, transition.state):
@@ -63,7 +65,7 @@ def _may_judge(by: Viewer, voice: Voice, transition: Transition, how: str) -> No
         raise Refusal(_("当初记录的人不能登记回访，请换一位同事打电话。"))
 
 
-def _check_late_paper(transition: Transition, filled_on: date | None) -> dict[str, str]:
+def _check_late_paper(transition: MatterTransaction, filled_on: date | None) -> dict[str, str]:
     """Return the payload that lets a paper form count after the evaluation window; empty while that is open."""
     writer, state = transition.writer, transition.state
     if state.phase not in {*JUDGING, Phase.CLOSED} or (state.window_ends and writer.now < state.window_ends):
@@ -105,13 +107,13 @@ def judge(
         raise Refusal(_("满意程度请选 1 到 5。"))
     aloud = recordings.check_recording(recording)
     added = fitting(comment) or (ALOUD if aloud else "")
-    with writing(by=by, now=now) as writer:
-        used = idempotency.claim(key, now=now) is not None
-        number = _matter_of(voice)
-        transition = take(writer, number)
-        if used:
+    with _voice_matter_transaction(voice, by=by, now=now, key=key) as transition:
+        row, number = take_voice(voice), transition.thread.number
+        if transition.is_replay:
+            # Not `_may_judge`: the first submission may have changed what that looks at.
+            if not (gate.may(by, "own", row) or gate.may(by, "voice.judge", row)):
+                raise Http404
             return transition.matter
-        row = take_voice(voice)
         refuse_gone(row)
         _may_judge(by, row, transition, how)
         late = _check_late_paper(transition, filled_on) if how == Evaluation.How.PAPER else {}
@@ -119,7 +121,7 @@ def judge(
         seen = how not in {Evaluation.How.SLIP, Evaluation.How.CARD}  # somebody has spoken with her
         marking.mark(transition, judge=[voice] if seen else ())
         helped = seen and row.speaker is not None
-        transition.move(
+        transition.apply_entry(
             "judged",
             {
                 "voice": voice,
@@ -149,8 +151,8 @@ def judge(
         )
         withdraw_news(number=voice, about=number, now=now)  # the last of it asks her to judge
         count_again(transition)
-        idempotency.settle(key, number)
-        matter = transition.settle()
+        transition.store_result(number)
+        matter = transition.save_and_notify()
         # Stored last: a rollback after a refusal would leave the file behind.
         recordings.keep_recording(row.thread, aloud, role=recordings.JUDGED, now=now)
         return matter
@@ -164,7 +166,14 @@ def _matter_of(voice: str) -> str:
     return found
 
 
-def _conclude(transition: Transition, *, window_over: bool) -> None:
+def _voice_matter_transaction(
+    voice: str, *, by: Viewer, now: datetime, key: str
+) -> AbstractContextManager[MatterTransaction]:
+    """Lock the matter that a voice belongs to; the caller checks the permission, which is on the voice."""
+    return action_transaction(lambda writer: lock_matter(writer, _matter_of(voice)), None, by=by, now=now, key=key)
+
+
+def _conclude(transition: MatterTransaction, *, window_over: bool) -> None:
     """Close or reopen a matter once its speakers' evaluations, or the end of the window, have decided."""
     state, now = transition.state, transition.writer.now
     judged = {voice: judgement.solved for voice, judgement in state.counted.items()}
@@ -178,11 +187,11 @@ def _conclude(transition: Transition, *, window_over: bool) -> None:
     explained = state.phase is Phase.EXPLAINED
     outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if said is Verdict.SOLVED else Outcome.UNJUDGED
     share = [sum(judged.values()), len(judged), len(state.speakers)]
-    transition.move("settled", {"outcome": str(outcome), "share": share}, on_behalf_of="")
+    transition.apply_entry("settled", {"outcome": str(outcome), "share": share}, on_behalf_of="")
     publish(MatterClosed(number, str(outcome), now))
 
 
-def count_again(transition: Transition) -> None:
+def count_again(transition: MatterTransaction) -> None:
     """Recompute a matter's outcome after an evaluation arrives or voices that had evaluated leave."""
     state = transition.state
     if state.phase in JUDGING:
@@ -198,10 +207,10 @@ def count_again(transition: Transition) -> None:
     explained = state.outcome is Outcome.EXPLAINED
     outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if said is Verdict.SOLVED else Outcome.UNJUDGED
     share = [sum(judged.values()), len(judged), len(state.speakers)]
-    transition.move("recounted", {"outcome": str(outcome), "share": share}, on_behalf_of="")
+    transition.apply_entry("recounted", {"outcome": str(outcome), "share": share}, on_behalf_of="")
 
 
-def _reopen(transition: Transition) -> None:
+def _reopen(transition: MatterTransaction) -> None:
     """Reopen a matter one escalation level higher; at the top level, request a meeting."""
     now, matter = transition.writer.now, transition.matter
     number = matter.thread.number
@@ -209,7 +218,7 @@ def _reopen(transition: Transition) -> None:
     holder = committee_of(matter.place_path) if level == 1 else office_of_street()
     due = deadline(version_of(transition), now)
     judged = transition.state.counted
-    transition.move(
+    transition.apply_entry(
         "reopened",
         {
             "level": level,
@@ -248,15 +257,12 @@ def say_again(
     said = fitting(text) or (ALOUD if aloud else "")
     if not said:
         raise Refusal(_("请说一句现在是什么样。"))
-    with writing(by=by, now=now) as writer:
-        used = idempotency.claim(key, now=now) is not None
-        number = _matter_of(voice)
-        transition = take(writer, number)
-        if used:
-            return transition.matter
-        row = take_voice(voice)
+    with _voice_matter_transaction(voice, by=by, now=now, key=key) as transition:
+        row, number = take_voice(voice), transition.thread.number
         if not (gate.may(by, "own", row) or gate.may(by, "voice.record", row)):
             raise Http404
+        if transition.is_replay:
+            return transition.matter
         refuse_gone(row)
         if voice in transition.state.following:
             raise Refusal(_("这条民声只跟着看，不能重新打开这件事。请当作新的事再说一次。"))
@@ -270,10 +276,10 @@ def say_again(
         facts = {"voice": voice, "text": text_ref, **sent}
         Correction.objects.create(voice=row, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
         search_index.refresh(search.VOICE, [row.pk])
-        writer.entry(transition.matter.thread, "said_again", facts, on_behalf_of=for_whom(by, row))
+        transition.writer.entry(transition.matter.thread, "said_again", facts, on_behalf_of=for_whom(by, row))
         _reopen(transition)
-        idempotency.settle(key, number)
-        matter = transition.settle()
+        transition.store_result(number)
+        matter = transition.save_and_notify()
         recordings.keep_recording(row.thread, aloud, role=recordings.ADDED, now=now)
         return matter
 
@@ -284,12 +290,12 @@ def close_windows(*, now: datetime) -> int:
     over = Matter.objects.filter(phase__in=[Phase.DONE, Phase.EXPLAINED], window_ends__lte=now)
     for number in over.order_by("pk").values_list("thread__number", flat=True):
         with writing(by=SYSTEM, now=now) as writer:
-            transition = take(writer, number)
+            transition = lock_matter(writer, number)
             ended = transition.state.window_ends
             # Checked again under the lock: an evaluation may have decided the matter since the query.
             if transition.state.phase in {Phase.DONE, Phase.EXPLAINED} and ended is not None and ended <= now:
                 _conclude(transition, window_over=True)
-                transition.settle()
+                transition.save_and_notify()
                 closed += 1
     return closed
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from django.db.models import Prefetch, Q
 
@@ -14,9 +13,7 @@ from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.apps.voice.rules.speakers import Known, Mark
 from mulin.core.people.phone import digits, hidden
 from mulin.core.places.normal import name_key
-
-if TYPE_CHECKING:
-    from mulin.apps.voice.actions.transition import Transition
+from mulin.core.records.transaction import FoldedTransaction
 
 LINKS = Prefetch(
     "links",
@@ -49,7 +46,9 @@ def of_new(numbers: Sequence[str], *, before: Sequence[str] = ()) -> dict[str, s
     return speakers.repeated(_known([*before, *numbers])[0]) if len(numbers) + len(before) > 1 else {}
 
 
-def mark(transition: Transition, *, judge: Collection[str] = (), unjudged: Collection[str] = ()) -> bool:
+def mark(
+    transition: FoldedTransaction[rules.Matter], *, judge: Collection[str] = (), unjudged: Collection[str] = ()
+) -> bool:
     """Write an entry if the speakers' current identities differ from the register's; return whether one was written.
 
     An outcome already decided stays. The voices in `judge` only followed until now and may evaluate from here
@@ -66,7 +65,7 @@ def mark(transition: Transition, *, judge: Collection[str] = (), unjudged: Colle
         facts["unjudged"] = undone
     if facts:
         after = speakers.marked(state, facts)
-        transition.move("speakers_marked", {**facts, "speakers": len(after.speakers)}, on_behalf_of="")
+        transition.apply_entry("speakers_marked", {**facts, "speakers": len(after.speakers)}, on_behalf_of="")
     return bool(facts)
 
 

@@ -16,7 +16,7 @@ from mulin.apps.voice.actions.intake import take_voice
 from mulin.apps.voice.actions.joining import others, tie
 from mulin.apps.voice.actions.opening import begin, wording
 from mulin.apps.voice.actions.projection import keep_days
-from mulin.apps.voice.actions.transition import Transition, take
+from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.actions.whereabouts import LONGEST
 from mulin.apps.voice.models import CallRequest, Matter, Voice
 from mulin.apps.voice.queries.routes import Reason
@@ -62,10 +62,10 @@ def open_matter(
     """
     text = wording(title=title, description=description, category=category, klass=klass, where=where)
     with writing(by=by, now=now) as writer:
-        if idempotency.claim(key, now=now) is not None:
-            return Matter.objects.select_related("thread", "holder").get(thread__number=number)
         voice = take_voice(number)
         gate.need(by, "matter.open", voice)
+        if idempotency.claim(key, now=now) is not None:
+            return Matter.objects.select_related("thread", "holder").get(thread__number=number)
         if voice.state != Voice.State.WAITING:
             raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
         if voice.place.kind == PlaceKind.STREET:
@@ -80,13 +80,13 @@ def open_matter(
     return transition.matter
 
 
-def _ask(transition: Transition, unit: Group, message: str, why: Reason | None) -> None:
+def _ask(transition: MatterTransaction, unit: Group, message: str, why: Reason | None) -> None:
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
     fact = {"to": str(unit.uuid), "to_name": unit.name, "level": unit.level, "text": message.strip(), "why": why or ""}
     if message.strip():
         refuse_naming_in(transition.matter.pk, message)
-    transition.move("asked", fact)
+    transition.apply_entry("asked", fact)
 
 
 def edit(
@@ -101,9 +101,7 @@ def edit(
     """
     if not title.strip() or not description.strip():
         raise Refusal(_("标题和说明都要写。"))
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, number)
-        gate.need(by, "matter.open", transition.matter)
+    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
         if transition.matter.version != based_on:
             raise Changed(_("您打开以后，这件事有了新的变化。您写的还在，请对照新的内容再保存一次。"))
         fact = {"title": " ".join(title.split())[:60], "description": description.strip()}
@@ -111,9 +109,9 @@ def edit(
             transition.matter.where = fact["where"] = fitting(where, LONGEST)
             transition.matter.save(update_fields=["where"])
         refuse_naming_in(transition.matter.pk, *fact.values())
-        transition.move("edited", fact)
+        transition.apply_entry("edited", fact)
         transition.matter.description = description.strip()
-        edited = transition.settle()
+        edited = transition.save_and_notify()
         search_index.index_many(search.MATTER, [search.matter_text(edited)])
         return edited
 
@@ -122,17 +120,16 @@ def ask(
     *, number: str, unit: Group, by: Viewer, now: datetime, message: str = "", why: Reason | None = None, key: str = ""
 ) -> Matter:
     """Ask a unit to take on a matter; a returned matter is reassigned by the sub-district office only."""
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, number)
+    with matter_transaction(number, None, by=by, now=now, key=key) as transition:
         returned = transition.state.phase is Phase.RETURNED
         gate.need(by, "matter.steer" if returned else "matter.open", transition.matter)
-        if idempotency.claim(key, now=now) is not None:
+        if transition.is_replay:
             return transition.matter
         if transition.state.phase in HANDING:
             raise Refusal(_("已经有单位签收，先接的负责到底；要换一家，请用“转派”，等对方签收。"))
         _ask(transition, unit, message, why)
-        idempotency.settle(key, number)
-        return transition.settle()
+        transition.store_result(number)
+        return transition.save_and_notify()
 
 
 def agree_date(
@@ -143,9 +140,7 @@ def agree_date(
     The unit cannot decide, and the worker who made the request for it cannot approve. Without `commitment`,
     the one with the latest requested date is meant.
     """
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, number)
-        gate.need(by, "matter.open", transition.matter)
+    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
         if by.groups & transition.state.owners:
             raise Refusal(_("申请延期的单位不能自己同意。"))
         row, fact = promising.asked(transition, commitment), {"text": text.strip(), **NEAREST}
@@ -154,23 +149,21 @@ def agree_date(
         if row is not None:
             day = row.wanted or transition.state.proposal or row.due
             fact |= {"id": row.id, "what": row.what, "was": row.due.isoformat(), "due": day.isoformat()}
-        transition.move("date_agreed" if agreed else "date_refused", fact)
+        transition.apply_entry("date_agreed" if agreed else "date_refused", fact)
         keep_days(transition.matter, transition.state)
-        return transition.settle()
+        return transition.save_and_notify()
 
 
 def note_call(*, request: CallRequest, outcome: str, by: Viewer, now: datetime) -> CallRequest:
     """Record the outcome of calling a speaker at a unit's request."""
     if not outcome.strip():
         raise Refusal(_("请写下联系的结果。"))
-    with writing(by=by, now=now) as writer:
-        transition = take(writer, request.matter.thread.number)
-        gate.need(by, "voice.record", transition.matter)
+    with matter_transaction(request.matter.thread.number, "voice.record", by=by, now=now) as transition:
         locked = CallRequest.objects.select_for_update().get(pk=request.pk)
         if locked.done_at is not None:
             raise Refusal(_("这个请求已经有人办了。"))
         locked.done_at, locked.outcome = now, outcome.strip()[:300]
         locked.save(update_fields=["done_at", "outcome"])
-        transition.move("called", {})
-        transition.settle()
+        transition.apply_entry("called", {})
+        transition.save_and_notify()
     return locked

@@ -13,7 +13,7 @@ from mulin.apps.voice.actions.intake import Speaker, record, take_voice
 from mulin.apps.voice.actions.joining import tie
 from mulin.apps.voice.actions.matters import open_matter
 from mulin.apps.voice.actions.promising import commit
-from mulin.apps.voice.actions.transition import Transition, refuse_doors, take
+from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, refuse_doors
 from mulin.apps.voice.models import Channel, Commitment, Evaluation, Kind, Matter, Voice
 from mulin.apps.voice.queries.routes import by_meeting
 from mulin.apps.voice.queries.staff import answers_for_it, person_answers
@@ -49,14 +49,14 @@ def on_meeting_decided(event: MeetingDecided) -> None:
     if not number:
         return
     with writing(by=Viewer(ref=event.by), now=event.at) as writer:
-        transition = take(writer, number)
+        transition = lock_matter(writer, number)
         fact = {"meeting": event.meeting, "text": event.disposition}
         if transition.state.phase is Phase.MEETING:
             due = deadline(version_of(transition), event.at)
-            transition.move("met", {**fact, "due": due.isoformat()})
+            transition.apply_entry("met", {**fact, "due": due.isoformat()})
         else:
-            transition.move("discussed", fact)
-        transition.settle()
+            transition.apply_entry("discussed", fact)
+        transition.save_and_notify()
 
 
 def _home(number: str) -> str:
@@ -85,7 +85,7 @@ def on_remark_noted(event: RemarkNoted) -> None:
         number = slip.voice.thread.number
         about = _home(event.about) if event.about else ""
         if about and Matter.objects.filter(thread__number=about, phase__in=LIVE).exists():
-            tie(writer, take(writer, about), [take_voice(number)], SAID_THERE)
+            tie(writer, lock_matter(writer, about), [take_voice(number)], SAID_THERE)
         publish(RemarkHeard(event.act, number, str(slip.voice.words.uuid), event.at))
 
 
@@ -98,14 +98,14 @@ def on_resolution_in_force(event: ResolutionInForce) -> None:
     if not number:
         return
     with writing(by=Viewer(ref=event.by), now=event.at, on_behalf_of=f"unit:{event.unit}") as writer:
-        transition = take(writer, number)
+        transition = lock_matter(writer, number)
         unit = Group.objects.get(uuid=event.unit)
         if transition.state.phase not in ANSWERING:
             return
         _hand(transition, unit, event)
         what = _without_door(event, transition.matter)
         commit(transition, name=event.duty, owner=unit, what=what, due=event.due, resolution=event.number)
-        transition.settle()
+        transition.save_and_notify()
 
 
 def _without_door(event: ResolutionInForce, matter: Matter) -> str:
@@ -122,19 +122,21 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
     """Release the undelivered commitments of a revoked resolution and note the revocation on its matters."""
     for number in sorted(set(map(_home, event.matters)) - {""}):
         with writing(by=Viewer(ref=event.by), now=event.at) as writer:
-            transition = take(writer, number)
-            transition.move("discussed", {"meeting": event.meeting, "text": f"会上的决议撤销了：{event.reason}"})
-            transition.settle()
+            transition = lock_matter(writer, number)
+            transition.apply_entry("discussed", {"meeting": event.meeting, "text": f"会上的决议撤销了：{event.reason}"})
+            transition.save_and_notify()
     rows = Commitment.objects.filter(uuid__in=event.duties, delivered_at=None, dropped_at=None)
     for row in rows.select_related("matter__thread").order_by("matter", "pk"):
         with writing(by=Viewer(ref=event.by), now=event.at) as writer:
-            transition = take(writer, row.matter.thread.number)
+            transition = lock_matter(writer, row.matter.thread.number)
             state, name = transition.state, str(row.uuid)
             if state.phase is Phase.PROMISED and any(one.id == name for one in state.open_promises):
                 due = deadline(version_of(transition), event.at).isoformat()
-                transition.move("released", {"id": name, "what": row.what, "resolution": event.number, "due": due})
+                transition.apply_entry(
+                    "released", {"id": name, "what": row.what, "resolution": event.number, "due": due}
+                )
                 rows.filter(pk=row.pk).update(dropped_at=event.at)
-                transition.settle()
+                transition.save_and_notify()
 
 
 def speakers(topics: Topics) -> Iterator[Recipient]:
@@ -148,12 +150,12 @@ def speakers(topics: Topics) -> Iterator[Recipient]:
         yield from (Recipient(draft, passing_on.APP) for draft in passing_on.drafts(alone))
 
 
-def _hand(transition: Transition, unit: Group, event: ResolutionInForce) -> None:
+def _hand(transition: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
     """Assign a matter to the unit named in a resolution, unless the matter already has commitments."""
     if transition.state.phase is Phase.PROMISED or transition.state.holder == event.unit:
         return
     fact = {"to": event.unit, "to_name": unit.name, "level": unit.level, "text": "", "why": by_meeting(event.number)}
-    transition.move("asked", fact)
+    transition.apply_entry("asked", fact)
 
 
 def on_commitment_appraised(event: CommitmentAppraised) -> None:
@@ -166,7 +168,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     if not home:
         return
     with writing(by=Viewer(ref=event.by), now=event.at) as writer:
-        transition = take(writer, home)
+        transition = lock_matter(writer, home)
         judging.refuse_writer(event.by, transition)
         wrote = any(ref in transition.state.writers for ref in event.logins)
         if wrote or person_answers(event.person, transition.matter, transition.state):
@@ -182,7 +184,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     for place, voice in enumerate(voices.select_related("thread", "speaker").order_by("pk")):
         if place:  # her voice before this one may have been judged
             with writing(by=Viewer(ref=event.by), now=event.at) as writer:
-                transition = take(writer, home)
+                transition = lock_matter(writer, home)
         state, number = transition.state, voice.thread.number
         barred = voice.recorded_by == event.by or state.owners & set(event.groups)
         over = state.window_ends is None or event.at >= state.window_ends
@@ -245,7 +247,7 @@ def on_pledge_made(event: PledgeMade) -> None:
             by=by,
             now=event.at,
         )
-        transition = take(writer, number)
+        transition = lock_matter(writer, number)
         commit(transition, name=event.pledge, owner=owner, what=event.what, due=event.due)
-        transition.settle()
+        transition.save_and_notify()
         publish(PledgeTaken(event.pledge, number, event.at))

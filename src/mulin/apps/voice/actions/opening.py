@@ -13,7 +13,7 @@ from mulin.apps.voice import search
 from mulin.apps.voice.actions import marking
 from mulin.apps.voice.actions.clocks import deadline, version_on
 from mulin.apps.voice.actions.confidential import refuse_naming
-from mulin.apps.voice.actions.transition import Transition, refuse_doors, take
+from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, refuse_doors
 from mulin.apps.voice.actions.whereabouts import LONGEST
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
@@ -65,7 +65,7 @@ def join(matter: Matter, voices: Sequence[Voice], *, by: Viewer, now: datetime, 
 
 def begin(
     writer: Writer, voices: Sequence[Voice], text: Wording, *, holder: Group, level: int = 0, **more: Any
-) -> Transition:
+) -> MatterTransaction:
     """Create a matter under the first voice's number and return its transition, not yet saved.
 
     The clock starts when that voice was recorded.
@@ -118,7 +118,10 @@ def begin(
     )
     search_index.index_many(search.MATTER, [search.matter_text(matter)])
     join(matter, voices, by=writer.by, now=writer.now, reason=more.get("reason", ""))
-    transition = take(writer, first.thread.number)
-    transition.known, transition.marks = (), {}  # its first round stands in no table yet, nor who is one speaker
-    transition.said.append(opened)
+    transition = lock_matter(writer, first.thread.number)
+    transition.saved_rounds, transition.saved_marks = (
+        (),
+        {},
+    )  # its first round stands in no table yet, nor who is one speaker
+    transition.new_entries.append(opened)
     return transition

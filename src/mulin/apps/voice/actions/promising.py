@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.clocks import due_day, version_of
 from mulin.apps.voice.actions.projection import keep_days
-from mulin.apps.voice.actions.transition import Transition
+from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Commitment
 from mulin.apps.voice.rules import accepting, clock
 from mulin.apps.voice.rules.matter import Phase, Promise
@@ -32,11 +32,11 @@ from mulin.core.typed import plain
 ANEW = frozenset({"asked", "handover_accepted", "reopened", "met", "released"})  # after these the holder answers anew
 
 
-def commit(transition: Transition, *, name: str, owner: Group, what: str, due: date, **more: Any) -> None:
+def commit(transition: MatterTransaction, *, name: str, owner: Group, what: str, due: date, **more: Any) -> None:
     """Record that a group owes a piece of work on a matter by a date."""
     number, now = transition.matter.thread.number, transition.writer.now
     fact = {"id": name, "owner": str(owner.uuid), "owner_name": owner.name, "what": what, "due": due.isoformat()}
-    transition.move("promised", {**fact, **NEAREST, **more})
+    transition.apply_entry("promised", {**fact, **NEAREST, **more})
     Commitment.objects.create(
         uuid=name,
         matter=transition.matter,
@@ -49,7 +49,7 @@ def commit(transition: Transition, *, name: str, owner: Group, what: str, due: d
     publish(MatterPromised(number, owner.name, what, due, now))
 
 
-def _first_said(transition: Transition, now: datetime) -> date:
+def _first_said(transition: MatterTransaction, now: datetime) -> date:
     """Return the day on which the current holder first named a due date, or today if it has not yet."""
     first = before = None
     for line in transition.writer.lines(transition.matter.thread):
@@ -73,7 +73,7 @@ def same_words(one: str, other: str) -> bool:
     return [*filter(str.isalnum, plain(one))] == [*filter(str.isalnum, plain(other))]
 
 
-def alone(transition: Transition, now: datetime) -> date:
+def alone(transition: MatterTransaction, now: datetime) -> date:
     """Return the latest due date that a unit may set without the community's approval.
 
     A unit that is late with its answer or its plan is held to the missed date. The limit counts from the day
@@ -89,7 +89,7 @@ def alone(transition: Transition, now: datetime) -> date:
     return min(today + most, max(_first_said(transition, now) + most, today, *standing))
 
 
-def promise(transition: Transition, *, what: str, due: date, now: datetime) -> None:
+def promise(transition: MatterTransaction, *, what: str, due: date, now: datetime) -> None:
     """Add a commitment of the holder, or change the date of its open one with the same wording."""
     due_day(due, now)
     holder = transition.matter.holder
@@ -105,19 +105,19 @@ def promise(transition: Transition, *, what: str, due: date, now: datetime) -> N
         another_day(transition, transition.state.promises[-1], due, why, now)
 
 
-def another_day(transition: Transition, known: Promise, due: date, text: str, now: datetime) -> None:
+def another_day(transition: MatterTransaction, known: Promise, due: date, text: str, now: datetime) -> None:
     """Bring a commitment's due date forward, or request a later one."""
     fact = {"id": known.id, "what": known.what, "was": known.due.isoformat(), "due": due_day(due, now), "text": text}
     if due == known.due:
         raise Refusal(_("本来说好的就是%(day)s。") % {"day": short_day(due)})
     if due < known.due:
-        transition.move("brought_forward", {**fact, **NEAREST})
+        transition.apply_entry("brought_forward", {**fact, **NEAREST})
     else:
-        transition.move("date_proposed", fact)
+        transition.apply_entry("date_proposed", fact)
     keep_days(transition.matter, transition.state)
 
 
-def chosen(transition: Transition, commitment: uuid.UUID | None, by: Viewer) -> Promise:
+def chosen(transition: MatterTransaction, commitment: uuid.UUID | None, by: Viewer) -> Promise:
     """Return the named commitment or else the last one due, preferring those of the viewer's own units."""
     rows = transition.state.open_promises
     if commitment is not None:
@@ -135,7 +135,7 @@ def chosen(transition: Transition, commitment: uuid.UUID | None, by: Viewer) -> 
     return last
 
 
-def asked(transition: Transition, commitment: uuid.UUID | None) -> Promise | None:
+def asked(transition: MatterTransaction, commitment: uuid.UUID | None) -> Promise | None:
     """Return the commitment awaiting an extension, the named one or else the latest; None for a planned matter."""
     state = transition.state
     if state.phase is Phase.PLANNED:
@@ -150,7 +150,7 @@ def asked(transition: Transition, commitment: uuid.UUID | None) -> Promise | Non
     return max(waiting, key=lambda row: row.wanted or row.due)
 
 
-def proposer(transition: Transition, known: Promise | None) -> str | None:
+def proposer(transition: MatterTransaction, known: Promise | None) -> str | None:
     """Return the actor who last requested a later date for a commitment, or for the plan."""
     verbs = ["date_proposed"] if known else ["date_proposed", "milestone"]
     entries = transition.matter.thread.entries.filter(verb__in=verbs).order_by("-seq")

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import judging, marking
 from mulin.apps.voice.actions.taking import refuse_gone, take_voice
-from mulin.apps.voice.actions.transition import Transition, take
+from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.staff import on_units_side
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
@@ -45,21 +45,21 @@ def mark_again(
     and may evaluate from now on; evaluations made through those in `unjudged` were not their speakers'.
     """
     for number in _matters(voices):
-        transition = take(writer, number)
+        transition = lock_matter(writer, number)
         if marking.mark(transition, judge=judge, unjudged=unjudged):
             if transition.state.phase in JUDGING:
                 judging.count_again(transition)
-            transition.settle()
+            transition.save_and_notify()
 
 
-def hold(writer: Writer, number: str) -> Transition | None:
+def hold(writer: Writer, number: str) -> MatterTransaction | None:
     """Lock a voice's unsettled matter, if any. Call this before locking the voice: all actions use that order."""
     rows = Matter.objects.filter(UNSETTLED, links__voice__thread__number=number, links__undone_at=None)
     found = rows.values_list("thread__number", flat=True).first()
-    return take(writer, found) if found else None
+    return lock_matter(writer, found) if found else None
 
 
-def refuse_party(by: Viewer, voice: Voice, held: Transition | None) -> None:
+def refuse_party(by: Viewer, voice: Voice, held: MatterTransaction | None) -> None:
     """Refuse a withdrawal on a speaker's behalf by the unit or the voice's recorder during the evaluation.
 
     A withdrawal would remove an evaluation.

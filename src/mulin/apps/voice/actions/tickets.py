@@ -13,7 +13,7 @@ from mulin.apps.voice.actions import intake, speakers
 from mulin.apps.voice.actions.confidential import conceal_caller
 from mulin.apps.voice.actions.intake import HEARING, Speaker
 from mulin.apps.voice.actions.taking import refuse_gone, take_voice
-from mulin.apps.voice.actions.transition import Transition
+from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.actions.whereabouts import Where
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.locating import spot_named
@@ -97,7 +97,7 @@ def record_ticket(
     return voice
 
 
-def _save_with_clock(writer: Writer, voice: Voice, held: Transition | None, was: datetime | None) -> None:
+def _save_with_clock(writer: Writer, voice: Voice, held: MatterTransaction | None, was: datetime | None) -> None:
     """Save a voice and update its own or its matter's deadline to follow the hotline's."""
     limit = voice.hotline_limit
     if voice.state == Voice.State.WAITING:
@@ -105,8 +105,8 @@ def _save_with_clock(writer: Writer, voice: Voice, held: Transition | None, was:
         writer.face(voice.thread, due=voice.due_at)
     voice.save()
     if held is not None and limit != was:
-        held.move(DUE_SET, {"voice": voice.thread.number, "due": limit.isoformat() if limit else ""})
-        held.settle()
+        held.apply_entry(DUE_SET, {"voice": voice.thread.number, "due": limit.isoformat() if limit else ""})
+        held.save_and_notify()
 
 
 def correct_ticket(*, number: str, ticket: Ticket, by: Viewer, now: datetime) -> Voice:

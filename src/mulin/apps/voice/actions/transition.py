@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
+from datetime import datetime
 from typing import Any
 
 from django.db.models import QuerySet
-from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import marking, passing_on
@@ -17,8 +18,12 @@ from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.doors import doors_in, public_doors, told
 from mulin.apps.voice.rules.speakers import Mark, marks
 from mulin.apps.voice.rules.state import Round
+from mulin.core import gate
+from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import locked_or_404
+from mulin.core.records.models import Thread
+from mulin.core.records.transaction import FoldedTransaction, action_transaction
 from mulin.core.records.writing import Line, Writer
 from mulin.core.refusals import Refusal
 
@@ -38,51 +43,67 @@ def refuse_doors(payload: Mapping[str, Any], voices: QuerySet[Voice]) -> None:
 
 
 @dataclass
-class Transition:
-    """A matter locked by the current transaction, with its folded state and new entries."""
+class MatterTransaction(FoldedTransaction[rules.Matter]):
+    """A locked matter with its state; its rows follow the `new_entries` only in `save_and_notify`."""
 
-    writer: Writer
     matter: Matter
-    state: rules.Matter
-    said: list[Line] = field(default_factory=list)
+    new_entries: list[Line] = field(default_factory=list)
     relayed: Mapping[str, Any] = field(default_factory=dict)  # who of a unit said so, where a worker writes for it
-    known: tuple[Round, ...] = field(init=False)  # the rounds that stand in the tables
-    marks: dict[str, Mark] = field(init=False)  # and how its voices stand there
+    saved_rounds: tuple[Round, ...] = field(init=False)
+    saved_marks: dict[str, Mark] = field(init=False)
 
     def __post_init__(self) -> None:
-        self.known, self.marks = self.state.rounds, marks(self.state)
+        self.saved_rounds, self.saved_marks = self.state.rounds, marks(self.state)
 
-    def move(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> rules.Matter:
-        """Check one step against the rules, write its entry and return the matter's new state."""
-        payload = {**payload, **self.relayed}
-        who = self.writer.on_behalf_of if on_behalf_of is None else on_behalf_of
-        said = Line(verb, self.writer.by.ref, who, self.writer.now, payload)
-        after = rules.step(self.state, said)
+    @property
+    def thread(self) -> Thread:
+        """Return the matter's thread."""
+        return self.matter.thread
+
+    def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> rules.Matter:
+        """Apply an entry that also says who `relayed` it."""
+        return super().apply_entry(verb, {**payload, **self.relayed}, on_behalf_of=on_behalf_of)
+
+    def check_entry(self, entry: Line) -> rules.Matter:
+        """Apply the matter's rules, and refuse a public text that names a speaker's door."""
+        after = rules.step(self.state, entry)
         assert after is not None  # noqa: S101  a matter that was opened stays one
-        if public_doors(payload):
-            refuse_doors(payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None))
-        self.writer.entry(self.matter.thread, verb, payload, on_behalf_of=on_behalf_of)
-        self.state = after
-        self.said.append(said)
+        if public_doors(entry.payload):
+            refuse_doors(entry.payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None))
         return after
 
-    def settle(self) -> Matter:
-        """Save the matter's columns and notify its speakers; call this once, after the last step."""
-        if any(line.verb in marking.CHANGING for line in self.said):
+    def project_entry(self, entry: Line, _before: rules.Matter, /) -> None:
+        """Keep the entry for `save_and_notify`."""
+        self.new_entries.append(entry)
+
+    def save_and_notify(self) -> Matter:
+        """Save the matter's columns and notify its speakers; call this once, after the last entry."""
+        if any(line.verb in marking.CHANGING for line in self.new_entries):
             marking.mark(self)
-        project(self.writer, self.matter, self.state, self.known)
-        marking.project(self.matter, self.marks, now := marks(self.state))
-        self.known, self.marks = self.state.rounds, now
-        passing_on.of_matter(self.matter, self.said, self.writer)
-        self.said = []
+        project(self.writer, self.matter, self.state, self.saved_rounds)
+        marking.project(self.matter, self.saved_marks, now := marks(self.state))
+        self.saved_rounds, self.saved_marks = self.state.rounds, now
+        passing_on.of_matter(self.matter, self.new_entries, self.writer)
+        self.new_entries = []
         return self.matter
 
 
-def take(writer: Writer, number: str) -> Transition:
-    """Lock the matter with this number and fold its entries into a `Transition`."""
-    matter = locked(Matter, "thread", "holder", thread__number=number)
-    if matter is None:
-        raise Http404
+def lock_matter(writer: Writer, number: str) -> MatterTransaction:
+    """Lock and fold a matter inside an open transaction, for the system's steps and actions on several rows."""
+    matter = locked_or_404(Matter, "thread", "holder", thread__number=number)
     state = rules.fold(writer.lines(matter.thread))
     assert state is not None  # noqa: S101  the row exists only behind its `opened` entry
-    return Transition(writer, matter, state)
+    return MatterTransaction(writer, state, matter)
+
+
+def matter_transaction(
+    number: str, permission: str | None, *, by: Viewer, now: datetime, key: str = ""
+) -> AbstractContextManager[MatterTransaction]:
+    """Lock a matter for somebody who has the permission on it; with None the caller checks who may act."""
+    return action_transaction(
+        lambda writer: lock_matter(writer, number),
+        None if permission is None else lambda held: gate.need(by, permission, held.matter),
+        by=by,
+        now=now,
+        key=key,
+    )

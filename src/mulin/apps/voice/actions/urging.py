@@ -7,29 +7,23 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.clocks import due_day
-from mulin.apps.voice.actions.transition import take
+from mulin.apps.voice.actions.transition import matter_transaction
 from mulin.apps.voice.models import Matter
-from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.records import idempotency
-from mulin.core.records.writing import writing
 from mulin.core.refusals import need
 
 STEER = "matter.steer"
 
 
 def _write(verb: str, number: str, *, text: str, due: date | None, by: Viewer, now: datetime, key: str) -> Matter:
-    with writing(by=by, now=now) as writer:
-        said_before = idempotency.claim(key, now=now) is not None
-        transition = take(writer, number)
-        gate.need(by, STEER, transition.matter)
-        if said_before:
+    with matter_transaction(number, STEER, by=by, now=now, key=key) as transition:
+        if transition.is_replay:
             return transition.matter
         need(text.strip(), _("请写一句话，办的人和反映人都看得到。"))
         holder = transition.matter.holder
         fact = {"text": text.strip(), "to": str(holder.uuid), "to_name": holder.name}
-        transition.move(verb, fact | ({"due": due_day(due, now)} if due else {}))
-        return transition.settle()
+        transition.apply_entry(verb, fact | ({"due": due_day(due, now)} if due else {}))
+        return transition.save_and_notify()
 
 
 def urge(*, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:

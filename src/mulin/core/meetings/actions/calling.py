@@ -17,7 +17,7 @@ from mulin.core.meetings import drafts, rooms
 from mulin.core.meetings.actions import eligibility
 from mulin.core.meetings.actions.convening import Particulars, followed, invite_committee, may_convene, particular_facts
 from mulin.core.meetings.actions.reckoning import material_by
-from mulin.core.meetings.actions.transition import Transition, begin, transition
+from mulin.core.meetings.actions.transition import MeetingTransaction, begin, meeting_transaction
 from mulin.core.meetings.models import AgendaItem, Answer, Invitation, Meeting
 from mulin.core.meetings.queries.procedures import procedure_on
 from mulin.core.meetings.rules import Meeting as State
@@ -62,7 +62,7 @@ def open_thread(
     place: Place,
     convenor: Group | None,
     procedure: Procedure | None = None,
-) -> Transition:
+) -> MeetingTransaction:
     """Create a meeting that has no date yet, with its thread and first entry."""
     if kind not in Meeting.Kind.values:
         raise Refusal(_("请选一种会。"))
@@ -96,7 +96,7 @@ def open_thread(
         state=state.phase,
         procedure=procedure.version if procedure else "",
     )
-    return Transition(writer, meeting, state)
+    return MeetingTransaction(writer, state, meeting)
 
 
 def find_subject(title: str, about: str, kind: str) -> str:
@@ -105,9 +105,9 @@ def find_subject(title: str, about: str, kind: str) -> str:
     return draft.subject if draft else named_in(title, kind)
 
 
-def _put(held: Transition, title: str, about: str, purpose: str = "") -> AgendaItem:
+def _put(held: MeetingTransaction, title: str, about: str, purpose: str = "") -> AgendaItem:
     order = held.state.next_order
-    held.move(
+    held.apply_entry(
         "item_added",
         {
             "order": order,
@@ -235,9 +235,9 @@ def call(
     sitting without a quorum this calls the next sitting. A meeting entered from paper may lie in the past.
     If `room` is the name of a facility, the meeting books it for `hours`.
     """
-    with transition(number, by=by, now=now, key=key) as held:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
         meeting = held.meeting
-        if held.again:
+        if held.is_replay:
             return meeting
         if based_on and meeting_version(meeting) != based_on:
             raise Changed(_("您打开以后，有人改过这个会。您写的还在，请对照新的内容再保存一次。"))
@@ -261,7 +261,7 @@ def call(
         again = _said_yes(held.state) if _moves(held.state, starts_at) else []
         if again:
             payload["ask_again"] = again
-        held.move("called", payload)
+        held.apply_entry("called", payload)
         had = meeting.convenor_id, meeting.facility_id, meeting.hours
         rooms.take(meeting, payload["room"], starts_at, hours=hours, now=now)
         eligibility.list_members(held)
@@ -301,8 +301,8 @@ def add_item(
     `purpose` is inform, hear, decide or evaluate; if empty, the procedure sets it. An item added after the
     notice was posted may be discussed but not voted on.
     """
-    with transition(number, by=by, now=now, key=key) as held:
-        if held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             last = held.meeting.agenda.order_by("-order").first()
             if last is None:
                 raise Http404

@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import line
-from mulin.core.meetings.actions.transition import transition
+from mulin.core.meetings.actions.transition import meeting_transaction
 
 
 def classify(
@@ -25,8 +25,8 @@ def classify(
     key: str = "",
 ) -> None:
     """Record an agenda item's subject, the party organisation's prior discussion and the mandate covering it."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if not held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             fact = {
                 "order": order,
                 "subject": subject,
@@ -35,7 +35,7 @@ def classify(
                 "mandate": mandate,
                 "mandate_until": mandate_until.isoformat() if mandate_until else "",
             }
-            held.move("item_classified", fact)
+            held.apply_entry("item_classified", fact)
 
 
 def note_consent(*, number: str, given: bool, by: Viewer, now: datetime) -> None:
@@ -43,6 +43,6 @@ def note_consent(*, number: str, given: bool, by: Viewer, now: datetime) -> None
 
     Their names stay in the mediation file.
     """
-    with transition(number, by=by, now=now) as held:
+    with meeting_transaction(number, by=by, now=now) as held:
         if held.state.consented != given:
-            held.move("consent_noted", {"given": given})
+            held.apply_entry("consent_noted", {"given": given})

@@ -9,7 +9,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.groups.models import Group, Kind
-from mulin.core.meetings.actions.transition import Transition
+from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Invitation
 from mulin.core.meetings.queries.procedures import procedure_on
 from mulin.core.meetings.rules import Meeting, Procedure
@@ -63,11 +63,11 @@ def may_convene(procedure: Procedure | None, convenor: Group | None, place: Plac
         raise Refusal(_("按“%(title)s”的规程，由%(hosts)s召集。") % facts)
 
 
-def invite_committee(held: Transition) -> None:
+def invite_committee(held: MeetingTransaction) -> None:
     """Invite the residents' committee to an owners' meeting (Property Management Regulations, article 14)."""
     if held.state.kind != "owners":
         return
     committees = Group.objects.filter(kind=Kind.COMMITTEE, place_path=held.state.place, ended_on=None)
     for unit in committees.exclude(uuid__in=[one.unit for one in held.state.invited.values() if one.unit]):
         row = Invitation.objects.create(meeting=held.meeting, unit=unit)
-        held.move("invited", {"invited": str(row.uuid), "office": "", "unit": str(unit.uuid)})
+        held.apply_entry("invited", {"invited": str(row.uuid), "office": "", "unit": str(unit.uuid)})

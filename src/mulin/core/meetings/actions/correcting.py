@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import LONGEST_TITLE, find_subject, known_number, line
-from mulin.core.meetings.actions.transition import Transition, transition
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Attendance
 from mulin.core.meetings.rules import Item, claims
 from mulin.core.meetings.rules.asking import item_of
@@ -20,7 +20,7 @@ from mulin.core.refusals import need
 LONGEST_REASON = 200
 
 
-def _untouched(held: Transition, order: int, *, dropping: bool) -> Item:
+def _untouched(held: MeetingTransaction, order: int, *, dropping: bool) -> Item:
     """Return an agenda item unless its discussion has begun; refuse to drop one that must come before a meeting."""
     item, lines = item_of(held.state, order), held.lines
     in_the_room = claims.claimed()
@@ -38,8 +38,8 @@ def correct_item(
     *, number: str, order: int, title: str, by: Viewer, now: datetime, about: str = "", purpose: str = "", key: str = ""
 ) -> None:
     """Change an agenda item's title, register number or purpose; an empty `purpose` keeps the old one."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return
         about, title, kind = known_number(about), line(title, LONGEST_TITLE, _("请写议题。")), held.state.kind
         item = _untouched(held, order, dropping=about != item_of(held.state, order).about)
@@ -47,21 +47,21 @@ def correct_item(
         # Keep the stored subject, which may have been set by hand, unless the correction implies another.
         subject = item.subject if named == find_subject(item.title, item.about, kind) else named
         fact = {"order": order, "was": item.title, "title": title, "about": about, "subject": subject}
-        held.move("item_corrected", {**fact, "purpose": purpose or item.purpose})
+        held.apply_entry("item_corrected", {**fact, "purpose": purpose or item.purpose})
 
 
 def strike_item(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove an item from a meeting's agenda, with a public reason."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if not held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             title = _untouched(held, order, dropping=True).title
             why = line(reason, LONGEST_REASON, _("请写为什么去掉。"))
-            held.move("item_struck", {"order": order, "title": title, "reason": why})
+            held.apply_entry("item_struck", {"order": order, "title": title, "reason": why})
 
 
 def strike_sign_in(*, number: str, seat: UUID, by: Viewer, now: datetime) -> None:
     """Remove the sign-in of a person who never came; a vote that depended on it is questioned from now on."""
-    with transition(number, by=by, now=now) as held:
+    with meeting_transaction(number, by=by, now=now) as held:
         rows = list(Attendance.objects.filter(meeting=held.meeting, uuid=seat))
         need(not used(rows), _("这个座位上记了发言、动议或者评议，说明有人来过。请改成对的那一位。"))
-        held.move("sign_in_struck", {"seat": str(seat)})
+        held.apply_entry("sign_in_struck", {"seat": str(seat)})

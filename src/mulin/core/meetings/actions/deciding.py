@@ -10,7 +10,7 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import paragraphs
 from mulin.core.meetings.actions.postponing import carry, want_again
 from mulin.core.meetings.actions.reckoning import minutes_by
-from mulin.core.meetings.actions.transition import Transition, transition
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.rules import OVER
 
@@ -28,23 +28,23 @@ def dispose(
     key: str = "",
 ) -> AgendaItem:
     """Record an agenda item's result; unless postponed, pass it at once to the thread the item is about."""
-    with transition(number, by=by, now=now, key=key, act=act) as held:
+    with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
         said = paragraphs(text, 4000)
-        if not held.again:
+        if not held.is_replay:
             fact = {"order": order, "text": said, "postponed": postponed, "at": (at or now).isoformat()}
-            held.move("disposed", fact)
+            held.apply_entry("disposed", fact)
         item = AgendaItem.objects.get(meeting=held.meeting, order=order)
-        if item.about and not postponed and not held.again:
+        if item.about and not postponed and not held.is_replay:
             publish(MeetingDecided(number, item.about, said, by.ref, now))
     return item
 
 
-def correct_result(held: Transition, order: int, text: str, *, postponed: bool = False) -> None:
+def correct_result(held: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
     """Replace the result of an agenda item whose vote turned out otherwise; the register keeps the old one."""
     item, writer = held.state.items[order], held.writer
     if not item.disposition or item.postponed:
         return
-    held.move("result_corrected", {"order": order, "text": text, "postponed": postponed})
+    held.apply_entry("result_corrected", {"order": order, "text": text, "postponed": postponed})
     if item.about:
         publish(MeetingDecided(held.meeting.thread.number, item.about, text, writer.by.ref, writer.now))
     if postponed and held.state.phase in OVER:
@@ -65,8 +65,8 @@ def close(
 
     `summary` states the outcome briefly. Without a procedure it serves as the minutes and is required.
     """
-    with transition(number, by=by, now=now, key=key, act=act) as held:
-        if not held.again:
+    with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
+        if not held.is_replay:
             ended = at or now
             publish(MeetingClosing(number, by.ref, now))
             fact = {
@@ -74,7 +74,7 @@ def close(
                 "at": ended.isoformat(),
                 "minutes_by": minutes_by(held.state.procedure, ended),
             }
-            held.move("closed", fact)
+            held.apply_entry("closed", fact)
             want_again(held)
             publish(MeetingHeld(number, held.meeting.place_path, now))
     return held.meeting

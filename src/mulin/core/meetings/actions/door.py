@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions import eligibility
-from mulin.core.meetings.actions.transition import Transition
+from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Attendance, Capacity, Listed
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_name
@@ -62,7 +62,7 @@ def not_struck(row: Attendance | None) -> Attendance:
 class Door:
     """A batch of sign-ins, with the roll lines and seats that could match them; `save` stores new seats."""
 
-    def __init__(self, held: Transition, comers: Sequence[Coming]) -> None:
+    def __init__(self, held: MeetingTransaction, comers: Sequence[Coming]) -> None:
         self.held = held
         self.by_household = held.state.procedure is not None and held.state.procedure.eligible == "households"
         offices = [one.office for one in comers if one.office]
@@ -142,7 +142,7 @@ class Door:
 
     def move(self, row: Attendance, verb: str, **fact: str) -> None:
         """Apply one event to a seat whose row may not be stored yet."""
-        row.left_at = self.held.move(verb, {"seat": str(row.uuid), **fact}).seats[str(row.uuid)].left_at
+        row.left_at = self.held.apply_entry(verb, {"seat": str(row.uuid), **fact}).seats[str(row.uuid)].left_at
 
     def _line(self, one: Coming) -> Listed | None:
         """Find an arriving person's line on the meeting's roll of entitled people."""

@@ -21,7 +21,7 @@ from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal, need
 
 if TYPE_CHECKING:
-    from mulin.core.meetings.actions.transition import Transition
+    from mulin.core.meetings.actions.transition import MeetingTransaction
 
 BY_OFFICE = {"delegates": (Kind.COMMITTEE, Capacity.COMMITTEE), "supervisors": (Kind.SUPERVISORS, Capacity.SUPERVISOR)}
 EX_OFFICIO = (Capacity.COMMITTEE, Capacity.SUPERVISOR, Capacity.STAKEHOLDER)  # wherever they live
@@ -70,18 +70,18 @@ def need_voter(person: Person, *, path: str, age: int, day: date, of_age: bool =
         raise AgeUnclear(_("%(name)s 今年才满 %(age)s 周岁，请核对生日过了没有。") % facts)
 
 
-def _day(held: Transition) -> date:
+def _day(held: MeetingTransaction) -> date:
     return local_day(held.state.starts_at or held.writer.now)
 
 
-def admit(held: Transition, person: Person | None, capacity: str, *, of_age: bool = False) -> None:
+def admit(held: MeetingTransaction, person: Person | None, capacity: str, *, of_age: bool = False) -> None:
     """Check the residence and age of a person who is listed or signed in with a vote."""
     state, procedure = held.state, held.state.procedure or rules.PLAIN
     if person and procedure.least_age and capacity in ELIGIBLE[procedure.eligible] and capacity not in EX_OFFICIO:
         need_voter(person, path=state.part or state.place, age=procedure.least_age, day=_day(held), of_age=of_age)
 
 
-def _members(held: Transition) -> tuple[list[Member], str]:
+def _members(held: MeetingTransaction) -> tuple[list[Member], str]:
     eligible = (held.state.procedure or rules.PLAIN).eligible
     if eligible in _rolls:
         capacity, members = _rolls[eligible]
@@ -90,12 +90,12 @@ def _members(held: Transition) -> tuple[list[Member], str]:
     return (serving(kind, held.state.place, _day(held)) if kind else []), capacity
 
 
-def list_members(held: Transition) -> None:
+def list_members(held: MeetingTransaction) -> None:
     """Add a meeting's ex officio members to its roll, and strike those of a previously chosen procedure."""
     members, capacity = _members(held)
     for name, line in held.state.roll.items():
         if line.capacity in EX_OFFICIO and line.capacity != capacity and not held.state.sitting_seats:
-            held.move("struck_off", {"listed": name})
+            held.apply_entry("struck_off", {"listed": name})
     if not members:
         return
     there = Listed.objects.filter(meeting=held.meeting)
@@ -107,20 +107,20 @@ def list_members(held: Transition) -> None:
         and not any(one.is_same(line.person_id, line.name) for line in there)
     ]
     if rows:
-        held.move(
+        held.apply_entry(
             "enlisted", {"lines": [{"listed": str(row.uuid), "capacity": capacity, "affected": False} for row in rows]}
         )
         Listed.objects.bulk_create(rows)
 
 
-def need_dispensable(held: Transition, line: Listed | None) -> None:
+def need_dispensable(held: MeetingTransaction, line: Listed | None) -> None:
     """Refuse to strike a serving member off a meeting's roll, which would lower the quorum."""
     if line is not None and line.capacity in EX_OFFICIO:
         serves = any(one.is_same(line.person_id, line.name) for one in _members(held)[0])
         need(not serves, _("%(name)s 还在任，是这个会的组成人员，不能去掉。") % {"name": line.name})
 
 
-def need_same_household(held: Transition, absent: Person | None, proxy: UUID, name: str = "") -> None:
+def need_same_household(held: MeetingTransaction, absent: Person | None, proxy: UUID, name: str = "") -> None:
     """Refuse a proxy for a rural collective's member unless an adult member of the same household (article 27)."""
     if (held.state.procedure or rules.PLAIN).eligible != "stakeholders":
         return
@@ -134,7 +134,7 @@ def need_same_household(held: Transition, absent: Person | None, proxy: UUID, na
     need(same and absent and absent.place.kind == PlaceKind.DOOR, _("只能由同一户的成年成员代为参加。"))
 
 
-def line_of(held: Transition, office: Office | None, roll: Iterable[Listed]) -> Listed | None:
+def line_of(held: MeetingTransaction, office: Office | None, roll: Iterable[Listed]) -> Listed | None:
     """Find the roll line of a person signing in by office at a meeting made up of office holders."""
     if office is None or (held.state.procedure or rules.PLAIN).eligible not in BY_OFFICE:
         return None

@@ -15,7 +15,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions import eligibility, informing
 from mulin.core.meetings.actions.calling import paragraphs
-from mulin.core.meetings.actions.transition import transition
+from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import Capacity, Invitation, Listed, Meeting
 from mulin.core.meetings.queries.identity import resident, unregistered
 from mulin.core.people.guests import find_or_make_guest
@@ -88,8 +88,8 @@ def _new(meeting: Meeting, lines: Sequence[Entitled], by: Viewer) -> Iterator[En
 
 def enlist(*, number: str, lines: Sequence[Entitled], by: Viewer, now: datetime, key: str = "") -> list[Listed]:
     """Add entitled people, or a hearing's representatives, to a meeting's roll; return the new rows."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return list(Listed.objects.filter(meeting=held.meeting).order_by("pk"))
         if len(lines) + len(held.state.roll) > MOST_LINES:
             raise Refusal(_("名单太长了，最多 %(most)s 人。") % {"most": MOST_LINES})
@@ -115,24 +115,24 @@ def enlist(*, number: str, lines: Sequence[Entitled], by: Viewer, now: datetime,
         if lines and not rows:
             raise Refusal(_("这些人都已经在名单上了。"))
         said = [{"listed": str(row.uuid), "capacity": row.capacity, "affected": row.affected} for row in rows]
-        held.move("enlisted", {"lines": said})
+        held.apply_entry("enlisted", {"lines": said})
         return Listed.objects.bulk_create(rows)
 
 
 def strike_off(*, number: str, listed: uuid.UUID, by: Viewer, now: datetime, key: str = "") -> None:
     """Take somebody off the list. Unless the meeting concerns her otherwise, her call is taken back."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if not held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             line = Listed.objects.filter(meeting=held.meeting, uuid=listed).select_related("person").first()
             eligibility.need_dispensable(held, line)
-            held.move("struck_off", {"listed": str(listed)})
+            held.apply_entry("struck_off", {"listed": str(listed)})
             if line and line.person:
                 informing.retract_call(held.meeting, held.state, line.person, now)
 
 
 def publish_name(*, number: str, listed: uuid.UUID, named: bool, by: Viewer, now: datetime) -> None:
     """Show a person's name on a meeting's public roll with their consent, or hide it again on request."""
-    with transition(number, by=by, now=now) as held:
+    with meeting_transaction(number, by=by, now=now) as held:
         # No entry is written: a withdrawal of consent must not appear in the register.
         Listed.objects.filter(meeting=held.meeting, uuid=listed).update(named=named)
 
@@ -147,11 +147,11 @@ def invite(
     key: str = "",
 ) -> Invitation:
     """Invite an office holder or a unit to a meeting."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return Invitation.objects.get(meeting=held.meeting, office=office, unit=unit)
         row = Invitation(meeting=held.meeting, office=office, unit=unit)
-        held.move(
+        held.apply_entry(
             "invited",
             {
                 "invited": str(row.uuid),
@@ -168,21 +168,21 @@ def answer_invitation(
 ) -> Invitation:
     """Record the public answer to a meeting invitation: comes, sends somebody or declines."""
     said = paragraphs(words, LONGEST_ANSWER)
-    with transition(number, by=by, now=now, key=key, need=False) as held:
+    with meeting_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         rows, path = Invitation.objects.filter(meeting=held.meeting, uuid=invited), held.meeting.place_path
         if not by.can("meeting.call", path) and not gate.visible(rows, by, "answer").exists():  # a unit answers itself
             need_at(by, "meeting.call", path)
-        if held.again:
+        if held.is_replay:
             return rows.get()
         ends = held.meeting.starts_at and held.meeting.starts_at + timedelta(hours=held.meeting.hours)
         if ends and ends <= now and held.meeting.state == Meeting.State.NOTICED and not by.can("meeting.call", path):
             raise Refusal(_("开会的时间已经过了，不用再答复。"))  # its keeper may still write down what was said before
         text, sealed = seal(said) if said else (None, None)
-        held.move("invitation_answered", {"invited": str(invited), "answer": answer, "words": sealed})
+        held.apply_entry("invitation_answered", {"invited": str(invited), "answer": answer, "words": sealed})
         row = rows.get()
         earlier, row.answer, row.words = row.words, answer, text
         row.save(update_fields=["answer", "words"])
         if earlier is not None:
-            held.move("redacted", {"sealed": [str(earlier.uuid)]})
+            held.apply_entry("redacted", {"sealed": [str(earlier.uuid)]})
             shred(earlier, now=now)
         return row

@@ -12,7 +12,7 @@ from mulin.core.events import MinutesConfirmed, publish
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions.calling import paragraphs
-from mulin.core.meetings.actions.transition import Transition, transition
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Attendance, Minutes, Objection
 from mulin.core.meetings.projection import text_hash
 from mulin.core.meetings.queries.identity import own_seats
@@ -35,13 +35,13 @@ def post_minutes(
     said = paragraphs(text, LONGEST_MINUTES)
     if not said:
         raise Refusal(_("请写会议纪要。"))
-    with transition(number, by=by, now=now, key=key) as held:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
         last = held.state.minutes.version if held.state.minutes else 0
-        if held.again:
+        if held.is_replay:
             return Minutes.objects.get(meeting=held.meeting, version=last)
         if based_on is not None and based_on != last:
             raise Changed(_("您打开以后，有人改过纪要。您写的还在，请对照新的内容再保存一次。"))
-        held.move("minutes_posted", {"version": last + 1, "sha256": text_hash(said)})
+        held.apply_entry("minutes_posted", {"version": last + 1, "sha256": text_hash(said)})
         return Minutes.objects.create(meeting=held.meeting, version=last + 1, text=said, posted_at=now)
 
 
@@ -52,12 +52,12 @@ def object_to_minutes(
     said = paragraphs(text, LONGEST_OBJECTION)
     if not said:
         raise Refusal(_("请写哪里不对。"))
-    with transition(number, by=by, now=now, key=key) as held:
-        if held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
             return Objection.objects.filter(meeting=held.meeting, seat__uuid=seat).latest("pk")
         words, sealed = seal(said)
         name = uuid.uuid4()
-        state = held.move("minutes_objected", {"objection": str(name), "seat": str(seat), "text": sealed})
+        state = held.apply_entry("minutes_objected", {"objection": str(name), "seat": str(seat), "text": sealed})
         assert state.minutes is not None  # noqa: S101  the rules have refused
         return Objection.objects.create(
             uuid=name,
@@ -69,7 +69,7 @@ def object_to_minutes(
         )
 
 
-def _need_signatures(held: Transition, signed: set[str], refused: set[str]) -> None:
+def _need_signatures(held: MeetingTransaction, signed: set[str], refused: set[str]) -> None:
     """Require signatures from attendees, at least one of whom did not write the minutes.
 
     Checked here and not in the fold, because earlier releases confirmed minutes without signatures.
@@ -94,8 +94,8 @@ def confirm_minutes(
     key: str = "",
 ) -> rules.Meeting:
     """Confirm the minutes by their SHA-256, which makes them final; `signed` and `refused` are seat uuids."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if not held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             sha256 = held.state.minutes.sha256 if held.state.minutes else ""
             fact = {
                 "version": version,
@@ -103,7 +103,7 @@ def confirm_minutes(
                 "signed": sorted(str(seat) for seat in signed),
                 "refused": sorted(str(seat) for seat in refused),
             }
-            held.move("minutes_confirmed", fact)
+            held.apply_entry("minutes_confirmed", fact)
             _need_signatures(held, set(map(str, signed)), set(map(str, refused)))
             publish(MinutesConfirmed(number, sha256, now))
         return held.state
@@ -111,7 +111,7 @@ def confirm_minutes(
 
 def annotate(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> rules.Meeting:
     """Add a public note, which should name nobody, to confirmed minutes."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if not held.again:
-            held.move("annotated", {"text": paragraphs(text, LONGEST_OBJECTION)})
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
+            held.apply_entry("annotated", {"text": paragraphs(text, LONGEST_OBJECTION)})
         return held.state

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions.calling import line, paragraphs
-from mulin.core.meetings.actions.transition import Transition, transition
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.records.attachments import keep
 from mulin.core.records.models import Attachment
 
@@ -23,7 +23,7 @@ def material_role(order: int) -> str:
     return f"material-{order}"
 
 
-def _kept(held: Transition, data: bytes, role: str) -> str:
+def _kept(held: MeetingTransaction, data: bytes, role: str) -> str:
     return keep(held.meeting.thread, data, role=role, audience=Attachment.PUBLIC, now=held.writer.now).sha256
 
 
@@ -38,11 +38,11 @@ def post_notice(
     key: str = "",
 ) -> rules.Meeting:
     """Record where and when a meeting's notice was posted; `photo` shows it on the wall."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if not held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             sha256 = _kept(held, photo, NOTICE) if photo else ""
             said = line(where, LONGEST_WHERE, _("请写贴在哪里。"))
-            held.move("notice_posted", {"posted_at": posted_at.isoformat(), "where": said, "photo": sha256})
+            held.apply_entry("notice_posted", {"posted_at": posted_at.isoformat(), "where": said, "photo": sha256})
         return held.state
 
 
@@ -63,8 +63,8 @@ def send_material(
     the item may be discussed but not voted on.
     """
     said, handed = paragraphs(text), {"handed_at": handed_at.isoformat()} if handed_at else {}
-    with transition(number, by=by, now=now, key=key) as held:
-        if not held.again:
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
             kept = [_kept(held, data, material_role(order)) for data in files]
-            held.move("material_sent", {"order": order, "text": said, "files": kept, **handed})
+            held.apply_entry("material_sent", {"order": order, "text": said, "files": kept, **handed})
         return held.state

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import LONGEST_TITLE, open_thread, paragraphs, waiting_for, want
-from mulin.core.meetings.actions.transition import Transition, transition
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Meeting
 
 CONTINUED = "接着议："
@@ -15,20 +15,20 @@ CONTINUED = "接着议："
 
 def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> Meeting:
     """Cancel a meeting; agenda items about matters then wait for another meeting."""
-    with transition(number, by=by, now=now, key=key) as held:
-        if not held.again:
-            held.move("cancelled", {"reason": paragraphs(reason, 2000)})
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
+            held.apply_entry("cancelled", {"reason": paragraphs(reason, 2000)})
             want_again(held)
     return held.meeting
 
 
-def _statutory(held: Transition) -> bool:
+def _statutory(held: MeetingTransaction) -> bool:
     """Return whether the law lets people demand this meeting, so that a council cannot replace it."""
     procedure = held.state.procedure
     return bool(procedure and (procedure.demand_share or procedure.demand_representatives))
 
 
-def want_again(held: Transition) -> None:
+def want_again(held: MeetingTransaction) -> None:
     """Request further meetings, in the same transaction, for the items an ended meeting left undecided.
 
     Items carried over from an earlier meeting also survive the cancellation of a dated meeting. To drop
@@ -52,7 +52,7 @@ def want_again(held: Transition) -> None:
             )
 
 
-def carry(held: Transition, orders: Iterable[int]) -> None:
+def carry(held: MeetingTransaction, orders: Iterable[int]) -> None:
     """Put agenda items on one new meeting of the same kind and convenor, unless another meeting has them."""
     before, items = held.meeting, held.state.items
     kind = before.kind if _statutory(held) else ""
@@ -81,4 +81,6 @@ def carry(held: Transition, orders: Iterable[int]) -> None:
             "purpose": item.purpose,
             "subject": item.subject,
         }
-        following.move("item_added", {**fact, "earlier": [*map(list, item.earlier), [before.thread.number, order]]})
+        following.apply_entry(
+            "item_added", {**fact, "earlier": [*map(list, item.earlier), [before.thread.number, order]]}
+        )

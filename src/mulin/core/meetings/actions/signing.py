@@ -17,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions import eligibility
 from mulin.core.meetings.actions.door import AlreadyThere, Coming, Door, Namesake, not_struck
-from mulin.core.meetings.actions.transition import Transition, token_of, transition
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction, token_of
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
 from mulin.core.records import idempotency
@@ -66,9 +66,9 @@ def sign_in(
         at=at,
         act=act,
     )
-    with transition(number, by=by, now=now, key=key, act=act) as held:
+    with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
         door = Door(held, [one])
-        row = door.enter(one, again=held.again, proxy=proxy)
+        row = door.enter(one, again=held.is_replay, proxy=proxy)
         door.save()
         return row
 
@@ -78,11 +78,11 @@ def sign_in_sheet(*, number: str, lines: Sequence[Coming], by: Viewer, now: date
 
     A refused line does not hold up the others. A line whose `act` was done before changes nothing.
     """
-    with transition(number, by=by, now=now) as held:
+    with meeting_transaction(number, by=by, now=now) as held:
         door, before = Door(held, lines), held.state
         found = [_from_sheet(door, one) for one in lines]
         door.save()
-        held.again = held.state is before  # nothing new: the meeting has not changed
+        held.is_unchanged = held.state is before
         return found
 
 
@@ -109,7 +109,7 @@ def _from_sheet(door: Door, one: Coming) -> Attendance | Refusal:
 
 
 @contextmanager
-def _once(held: Transition, act: uuid.UUID | None) -> Iterator[bool]:
+def _once(held: MeetingTransaction, act: uuid.UUID | None) -> Iterator[bool]:
     """Yield whether a device's action was already applied; a refused one may be sent again."""
     if act is None:
         yield False
@@ -122,7 +122,7 @@ def _once(held: Transition, act: uuid.UUID | None) -> Iterator[bool]:
 
 def put_right(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: datetime) -> Attendance:
     """Reassign a seat to the right person; speeches and votes recorded for the seat stay with it."""
-    with transition(number, by=by, now=now) as held:
+    with meeting_transaction(number, by=by, now=now) as held:
         row = Attendance.objects.select_related("person").filter(meeting=held.meeting, uuid=seat).first()
         if row is None:
             raise Http404
@@ -142,9 +142,9 @@ def put_right(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: 
 
 def _moved(number: str, verb: str, seat: uuid.UUID, by: Viewer, now: datetime, **token: Any) -> Attendance:
     fact = token.pop("fact")
-    with transition(number, by=by, now=now, **token) as held:
-        if not held.again:
-            held.move(verb, {"seat": str(seat), **fact})
+    with meeting_transaction(number, by=by, now=now, **token) as held:
+        if not held.is_replay:
+            held.apply_entry(verb, {"seat": str(seat), **fact})
         return not_struck(held.meeting.attendance.filter(uuid=seat).first())
 
 

@@ -9,7 +9,7 @@ from mulin.core.events import SittingChanged, publish
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions import eligibility
-from mulin.core.meetings.actions.transition import transition
+from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.records.days import local_day
 
 
@@ -23,9 +23,9 @@ def take_chair(
     act: UUID | None = None,
 ) -> rules.Meeting:
     """Record who chairs a meeting from now on."""
-    with transition(number, by=by, now=now, act=act) as held:
-        if not held.again:
-            held.move("chair_taken", {"seat": str(seat), "at": (at or now).isoformat()})
+    with meeting_transaction(number, by=by, now=now, act=act) as held:
+        if not held.is_replay:
+            held.apply_entry("chair_taken", {"seat": str(seat), "at": (at or now).isoformat()})
         return held.state
 
 
@@ -40,9 +40,9 @@ def stand_aside(
     act: UUID | None = None,
 ) -> rules.Meeting:
     """Record that an attendee has a personal interest in an agenda item and does not count in its votes."""
-    with transition(number, by=by, now=now, act=act) as held:
-        if not held.again:
-            held.move("stood_aside", {"seat": str(seat), "order": order, "at": (at or now).isoformat()})
+    with meeting_transaction(number, by=by, now=now, act=act) as held:
+        if not held.is_replay:
+            held.apply_entry("stood_aside", {"seat": str(seat), "order": order, "at": (at or now).isoformat()})
         return held.state
 
 
@@ -53,12 +53,12 @@ def open_session(
 
     A refusal names everything that the procedure misses: notice, agenda, attendance at a hearing.
     """
-    with transition(number, by=by, now=now, act=act) as held:
-        if not held.again:
+    with meeting_transaction(number, by=by, now=now, act=act) as held:
+        if not held.is_replay:
             eligibility.list_members(held)
             if held.state.procedure and held.state.procedure.supervisor_chairs:
                 eligibility.need_supervisor_in_chair(held.state, local_day(at or now))
-            held.move("opened", {"at": (at or now).isoformat()})
+            held.apply_entry("opened", {"at": (at or now).isoformat()})
             if held.state.broken:  # a going may have been written down after the break
                 publish(SittingChanged(number, now))
         return held.state
@@ -69,10 +69,10 @@ def break_off(
 ) -> rules.Meeting:
     """End a sitting that lacks a quorum; `call_meeting` then sets the next one, with the same agenda."""
     moment = at or now
-    with transition(number, by=by, now=now, act=act) as held:
-        if not held.again:
+    with meeting_transaction(number, by=by, now=now, act=act) as held:
+        if not held.is_replay:
             head = rules.quorum_at(held.state.procedure or rules.PLAIN, held.state, moment)
             fact = {"at": moment.isoformat(), "entitled": head.entitled, "present": head.counted}
-            held.move("broken_off", fact)
+            held.apply_entry("broken_off", fact)
             publish(SittingChanged(number, now))
         return held.state

@@ -16,10 +16,10 @@ from mulin.core.meetings.actions.informing import inform
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.projection import project, project_rows
 from mulin.core.places.permission import need_at
-from mulin.core.records import idempotency
 from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import Line, Writer, writing
+from mulin.core.records.transaction import FoldedTransaction, action_transaction
+from mulin.core.records.writing import Line, Writer
 from mulin.core.registry import DeprecatedList, Registry
 
 _guards: Registry[str, Callable[[Meeting, Viewer], None]] = Registry()
@@ -34,30 +34,29 @@ guards = DeprecatedList(register_guard)
 
 
 @dataclass
-class Transition:
-    """A meeting locked by the current transaction, with its folded state.
+class MeetingTransaction(FoldedTransaction[rules.Meeting]):
+    """A locked meeting with its state; `lines` are the folded entries and those written since.
 
-    `again` is true when the form token was already used. `lines` are the folded entries and those written
-    since.
+    An action that finds nothing to do may set `is_unchanged`, which spares saving the meeting's columns.
     """
 
-    writer: Writer
     meeting: Meeting
-    state: rules.Meeting
-    again: bool = False
     lines: list[Line] = field(default_factory=list)
+    is_unchanged: bool = False
 
-    def move(self, verb: str, payload: dict[str, Any]) -> rules.Meeting:
-        """Check an event against the meeting's rules, write its entry and update the dependent rows."""
-        before, said = self.state, Line(verb, self.writer.by.ref, "", self.writer.now, payload)
-        self.state = rules.step(before, said)
-        self.write(verb, payload)
+    @property
+    def thread(self) -> Thread:
+        """Return the meeting's thread."""
+        return self.meeting.thread
+
+    def check_entry(self, entry: Line) -> rules.Meeting:
+        """Apply the meeting's rules."""
+        return rules.step(self.state, entry)
+
+    def project_entry(self, entry: Line, before: rules.Meeting, /) -> None:
+        """Update the rows that depend on the meeting, such as its agenda and attendance."""
+        self.lines.append(entry)
         project_rows(self.meeting, before, self.state)
-        return self.state
-
-    def write(self, verb: str, payload: dict[str, Any]) -> None:
-        """Append an entry that the rules have already allowed to the meeting's thread."""
-        self.lines.append(self.writer.entry(self.meeting.thread, verb, payload))
 
 
 @dataclass
@@ -66,14 +65,14 @@ class _Kept:
 
     number: str
     stored: int
-    last: Transition | None = None
+    last: MeetingTransaction | None = None
 
-    def hand_on(self, writer: Writer) -> Transition | None:
+    def hand_on(self, writer: Writer) -> MeetingTransaction | None:
         """Return the last action's state, or None if that action is still running or the entries have changed."""
         last, self.last = self.last, None
         if last is None or last.lines[self.stored :] != _pending(writer, last.meeting):
             return None
-        return Transition(writer, last.meeting, last.state, lines=last.lines)
+        return MeetingTransaction(writer, last.state, last.meeting, lines=last.lines)
 
 
 _kept: ContextVar[_Kept | None] = ContextVar("mulin_kept_meeting", default=None)
@@ -88,7 +87,7 @@ def _kept_as(number: str) -> _Kept | None:
     return kept if kept is not None and kept.number == number else None
 
 
-def _take(writer: Writer, number: str) -> Transition:
+def _lock_meeting(writer: Writer, number: str) -> MeetingTransaction:
     kept = _kept_as(number)
     if kept is not None and (held := kept.hand_on(writer)) is not None:
         return held
@@ -96,7 +95,7 @@ def _take(writer: Writer, number: str) -> Transition:
     lines = writer.lines(meeting.thread)
     state = rules.fold(lines)
     assert state is not None  # noqa: S101  the row exists only behind its first entry
-    return Transition(writer, meeting, state, lines=lines)
+    return MeetingTransaction(writer, state, meeting, lines=lines)
 
 
 def token_of(act: uuid.UUID) -> str:
@@ -106,49 +105,67 @@ def token_of(act: uuid.UUID) -> str:
 
 def begin(writer: Writer, thread: Thread, payload: dict[str, Any]) -> rules.Meeting:
     """Check and write a meeting's first entry, before its row exists, and return the state."""
-    state = rules.step(None, Line("wanted", writer.by.ref, "", writer.now, payload))
+    state = rules.step(None, writer.build_entry("wanted", payload))
     writer.entry(thread, "wanted", payload)
     return state
 
 
 @contextmanager
-def transition(
-    number: str, *, by: Viewer, now: datetime, key: str = "", act: uuid.UUID | None = None, need: bool = True
-) -> Iterator[Transition]:
-    """Lock a meeting, fold its entries and yield the transition; its columns are saved at the end.
+def meeting_transaction(
+    number: str,
+    *,
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+    act: uuid.UUID | None = None,
+    check_permission: bool = True,
+) -> Iterator[MeetingTransaction]:
+    """Lock a meeting, fold its entries and yield its transaction; its columns are saved at the end.
 
     `act` identifies an action that a device may resend, as `key` identifies a form submission.
-    With `need=False` the caller checks the permission.
+    Without `check_permission` the caller checks who may act.
     """
-    token, kept = token_of(act) if act else key, _kept_as(number)
-    with writing(by=by, now=now, savepoint=kept is None) as writer:
-        held = _take(writer, number)
-        if need:
-            need_at(by, "meeting.call", held.meeting.place_path)
-            if any(item.about for item in held.state.items.values()):
-                for guard in _guards.values():
-                    guard(held.meeting, by)
-        held.again, before = idempotency.claim(token, now=now) is not None, held.state
+
+    def authorize(held: MeetingTransaction) -> None:
+        need_at(by, "meeting.call", held.meeting.place_path)
+        if any(item.about for item in held.state.items.values()):
+            for guard in _guards.values():
+                guard(held.meeting, by)
+
+    kept = _kept_as(number)
+    with action_transaction(
+        lambda writer: _lock_meeting(writer, number),
+        authorize if check_permission else None,
+        by=by,
+        now=now,
+        key=token_of(act) if act else key,
+        default_result=number,
+        savepoint=kept is None,
+    ) as held:
+        before = held.state
         yield held
-        if not held.again:
-            project(writer, held.meeting, held.state)
+        if not (held.is_replay or held.is_unchanged):
+            project(held.writer, held.meeting, held.state)
             inform(held.meeting, before, held.state, now)
-            idempotency.settle(token, number)
     if kept is not None:
         kept.last = held
 
 
 @contextmanager
-def keeping(number: str, *, by: Viewer, now: datetime) -> Iterator[Transition]:
+def keeping(number: str, *, by: Viewer, now: datetime) -> Iterator[MeetingTransaction]:
     """Run several actions on one meeting atomically, locking and folding it only once.
 
     Catch refusals outside the block. Yields the meeting's initial state, for reading only.
     """
     outer = _kept_as(number)
-    with writing(by=by, now=now, savepoint=outer is None) as writer:
-        held = _take(writer, number)
-        need_at(by, "meeting.call", held.meeting.place_path)
-        kept = outer or _Kept(number, len(held.lines) - len(_pending(writer, held.meeting)))
+    with action_transaction(
+        lambda writer: _lock_meeting(writer, number),
+        lambda held: need_at(by, "meeting.call", held.meeting.place_path),
+        by=by,
+        now=now,
+        savepoint=outer is None,
+    ) as held:
+        kept = outer or _Kept(number, len(held.lines) - len(_pending(held.writer, held.meeting)))
         kept.last, token = held, _kept.set(kept)
         try:
             yield held
