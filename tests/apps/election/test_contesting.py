@@ -77,11 +77,11 @@ def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkey
     hall.seven().vote(DING_WINS)
     with monkeypatch.context() as earlier:
         if not listed:  # as earlier releases wrote the entry
-            entry = Writer.entry
+            build = Writer.build_entry
             earlier.setattr(
                 Writer,
-                "entry",
-                lambda w, t, verb, fact: entry(w, t, verb, {k: v for k, v in fact.items() if k != "ended"}),
+                "build_entry",
+                lambda w, verb, fact, **how: build(w, verb, {k: v for k, v in fact.items() if k != "ended"}, **how),
             )
         hall.conclude()
     secretary = signed_in("gh-colleague", "secretary", world.gh)

@@ -1,0 +1,44 @@
+"""A form about a case that is sent again changes nothing, and its token is of no use to a stranger."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import timedelta
+from functools import partial
+
+import pytest
+from django.http import Http404
+
+from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.models import Matter
+from mulin.core.gate import Viewer
+from mulin.core.records.days import local_day
+from mulin.core.records.models import Entry
+from tests.world import NOON, World, photo
+
+
+def send_three_times(action: Callable[..., Matter], by: Viewer, key: str) -> None:
+    matter = action(by=by, key=key)
+    entries = Entry.objects.count()
+    assert action(by=by, key=key) == matter
+    with pytest.raises(Http404):
+        action(by=Viewer(), key=key)
+    assert Entry.objects.count() == entries
+
+
+def test_only_who_may_act_gets_the_answer_to_a_replay(world: World) -> None:
+    slip = intake.record(by=world.worker, now=NOON, words="灯不亮", channel="counter", place=world.door)
+    number = slip.voice.thread.number
+    how, speaker = {"number": number, "now": NOON}, Viewer(slips=frozenset([number]))
+    text = {"title": "楼道灯", "description": "坏了", "category": "shared", "klass": "ordinary"}
+    send_three_times(partial(matters.open_matter, ask=world.property, **text, **how), world.worker, "open")
+
+    answering.accept(by=world.unit, **how)
+    due = local_day(NOON) + timedelta(days=2)
+    send_three_times(partial(answering.promise, what="换灯", due=due, **how), world.unit, "promise")
+
+    done = {"text": "换了", "photos": [answering.Photo(photo())]}
+    answering.deliver(commitment=Matter.objects.get().commitments.get().uuid, by=world.unit, **done, **how)
+    judge = partial(judging.judge, voice=number, heard=True, solved=True, satisfied=5, how="slip", now=NOON)
+    send_three_times(judge, speaker, "judge")
+    send_three_times(partial(judging.say_again, voice=number, text="又不亮了", now=NOON), speaker, "again")
