@@ -70,7 +70,7 @@ def test_a_model_without_a_policy_is_an_error_and_never_open():
         gate.may(gate.SYSTEM, "read", Attempt())
 
 
-def test_registering_names_the_policy_of_one_model(monkeypatch):
-    monkeypatch.setattr(gate, "_policies", {})
+@gate._policies.override(clear=True)
+def test_registering_names_the_policy_of_one_model():
     gate.register(Attempt, gate.Public())
     assert gate.policies() == {Attempt: gate.Public()}

@@ -65,9 +65,8 @@ def page(key: str = "", place: str = "") -> str:
 
 
 @pytest.fixture
-def probe(world: World, monkeypatch: pytest.MonkeyPatch):
+def probe(world: World):
     """Only one figure is counted, of the cases that the test names: so many good of so many at each place."""
-    monkeypatch.setattr(definitions, "_versions", {})
     for path in ("BG/GH/", "BG/YX/"):
         settle(path, 20)
 
@@ -85,7 +84,8 @@ def probe(world: World, monkeypatch: pytest.MonkeyPatch):
 
         definitions.register(definitions.Definition(key="probe", heading="voice", count=count, **words, **more))
 
-    return define
+    with definitions._versions.override(clear=True):
+        yield define
 
 
 def community(world: World, code: str, kind: str = "community") -> str:
@@ -328,15 +328,15 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
     assert "2026-03 记下的四个距离和台账对不上" in [one.what for one in checks.findings()]
 
 
-def test_borrowers_who_were_forgotten_are_no_correction(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
     borrowers = [world.wang.pk]
-    monkeypatch.setattr(taking_part, "_SOURCES", {"loans": lambda _span: borrowers})
-    keep()
-    assert Measured.objects.get(key="took-part", place="BG/").good == 1
-    borrowers.clear()
-    keep(days=1)
-    assert not Measured.objects.exclude(turn=0).exists()
-    assert not list(measuring.changes(midnight(APRIL) + timedelta(days=2)))
+    with taking_part._SOURCES.override({"loans": lambda _span: borrowers}, clear=True):
+        keep()
+        assert Measured.objects.get(key="took-part", place="BG/").good == 1
+        borrowers.clear()
+        keep(days=1)
+        assert not Measured.objects.exclude(turn=0).exists()
+        assert not list(measuring.changes(midnight(APRIL) + timedelta(days=2)))
 
 
 def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(world: World, probe, time_machine) -> None:

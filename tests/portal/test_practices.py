@@ -155,7 +155,8 @@ def test_nothing_is_overdue_on_the_first_day(day: str) -> None:
     assert [task.kind.name for task in tasks if task.due < local_day(now)] == []
 
 
-def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World, monkeypatch: pytest.MonkeyPatch) -> None:
+@owed._KINDS.override(clear=True)
+def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -> None:
     def build_kind(name: str) -> owed.Kind:
         rows = Place.objects.filter(path__in=["BG/GH/", "BG/YX/"])
         return owed.Kind(name, "", "", lambda *_: rows, Value(date(2026, 1, 5)), "code", "code", str, place="path")
@@ -167,7 +168,7 @@ def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World, m
         tasks = owed.waiting(SYSTEM, now=datetime(2026, 6, 1, tzinfo=UTC))
         return sorted((task.kind.name, task.key, str(task.due)) for task in tasks)
 
-    monkeypatch.setattr(owed, "_KINDS", {name: build_kind(name) for name in ("care.assess", "care.ask")})
+    owed.register(build_kind("care.assess"), build_kind("care.ask"))
     promised = [("care.ask", "GH", "2026-01-05"), ("care.ask", "YX", "2026-01-05")]
     switch_on_day(town.street, 3, on=False)
     assert list_due() == promised

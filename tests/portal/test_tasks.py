@@ -114,15 +114,15 @@ def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
     assert f"{head}负责" in office.get("/desk/tasks/").text
 
 
-def test_a_kind_that_still_names_a_sign_is_listed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_kind_that_still_names_a_sign_is_listed() -> None:
     world = build()
     (judgement,) = (kind for kind in owed.kinds() if kind.name == "voice.judgement")
     with pytest.deprecated_call():
         kind = replace(judgement, rows=lambda _viewer, _now: Matter.objects.all(), sign=owed.Sign(Matter, Q()))
-    monkeypatch.setattr(owed, "_KINDS", {kind.name: kind})
-    number = heard(world).voice.thread.number
-    opened(world, number)
-    assert [task.key for task in owed.waiting(world.worker, now=later())] == [number]
+    with owed._KINDS.override({kind.name: kind}, clear=True):
+        number = heard(world).voice.thread.number
+        opened(world, number)
+        assert [task.key for task in owed.waiting(world.worker, now=later())] == [number]
 
 
 def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:

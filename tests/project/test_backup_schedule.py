@@ -26,19 +26,18 @@ NIGHT = datetime(2026, 3, 3, 2, 1, tzinfo=ZoneInfo("Asia/Shanghai"))
 @pytest.fixture
 def switched(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[pytest.MonkeyPatch]:
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
-    kept = list(nightly.HOURS)
-    yield monkeypatch
-    nightly.HOURS[:] = kept
+    with nightly._added_hours.override(clear=True):
+        yield monkeypatch
 
 
 def test_nights_are_asked_for_where_backups_are_switched_on(switched: pytest.MonkeyPatch, db: None) -> None:
     switched.setenv("MULIN_BACKUP", "off")
     schedule.register()
-    assert {schedule.BACKUP, schedule.DRILL}.isdisjoint(kind for _hour, kind in nightly.HOURS)
+    assert {schedule.BACKUP, schedule.DRILL}.isdisjoint(kind for _hour, kind in nightly.list_schedule())
     switched.setenv("MULIN_BACKUP", "on")
     schedule.register()
     schedule.register()
-    assert [kind for _hour, kind in nightly.HOURS].count(schedule.DRILL) == 1
+    assert [kind for _hour, kind in nightly.list_schedule()].count(schedule.DRILL) == 1
     for _ in range(2):
         nightly.ask_due(NIGHT)
     assert Job.objects.filter(kind=schedule.BACKUP).count() == 1

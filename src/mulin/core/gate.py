@@ -15,6 +15,7 @@ from django.db.models import Model, Q, QuerySet
 from django.http import Http404
 
 from mulin.core import lookups  # noqa: F401 - makes the lookup known
+from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
@@ -128,12 +129,12 @@ def _path(row: Model, column: str) -> str:
     return path
 
 
-_policies: dict[type[Model], Policy] = {}
+_policies: Registry[type[Model], Policy] = Registry()
 
 
 def register(model: type[Model], policy: Policy) -> None:
     """Register the access policy of a model."""
-    _policies[model] = policy
+    _policies.add(model, policy)
 
 
 def policies() -> dict[type[Model], Policy]:

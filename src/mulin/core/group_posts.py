@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Thread
+from mulin.core.registry import Registry
 from mulin.core.workbench import Link
 
 LONGEST_TEXT = 400
@@ -33,8 +34,8 @@ class GroupPost:
 
 Builder = Callable[[Thread, datetime], Iterable[GroupPost]]
 NextSteps = Callable[[Thread, Viewer, datetime], Iterable[Link]]
-_builders: dict[str, Builder] = {}
-_next_steps: dict[str, NextSteps] = {}
+_builders: Registry[str, Builder] = Registry()
+_next_steps: Registry[str, NextSteps] = Registry()
 
 
 def register(thread_kind: str, builder: Builder, next_steps: NextSteps | None = None) -> None:
@@ -43,9 +44,9 @@ def register(thread_kind: str, builder: Builder, next_steps: NextSteps | None = 
     The builder yields the most recent news first. `next_steps` gives the links shown beside the posts
     to the staff who work on the thread.
     """
-    _builders[thread_kind] = builder
+    _builders.add(thread_kind, builder)
     if next_steps:
-        _next_steps[thread_kind] = next_steps
+        _next_steps.add(thread_kind, next_steps)
 
 
 def list_next_steps(thread: Thread, viewer: Viewer, now: datetime) -> list[Link]:

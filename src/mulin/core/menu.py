@@ -12,6 +12,7 @@ from enum import StrEnum
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
+from mulin.core.registry import Registry
 
 
 class Group(StrEnum):
@@ -69,12 +70,13 @@ class Entry:
     query: str = ""
 
 
-_ENTRIES: dict[tuple[Group, str], Entry] = {}
+_ENTRIES: Registry[tuple[Group, str], Entry] = Registry()
 
 
 def register(*added: Entry) -> None:
     """Register menu entries; one with the same group and URL name replaces the earlier one."""
-    _ENTRIES.update({(entry.group, entry.url_name): entry for entry in added})
+    for entry in added:
+        _ENTRIES.add((entry.group, entry.url_name), entry)
 
 
 def entries() -> list[Entry]:

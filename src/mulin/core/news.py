@@ -15,6 +15,8 @@ from typing import Literal, TypeVar
 from django.utils import translation
 from django.utils.translation import pgettext_lazy
 
+from mulin.core.registry import Registry
+
 DEEDS, TALKS, HELP, NEARBY = "说了就办", "坐下来谈", "左邻右舍", "家门口"  # sections
 # What the program calls its sections, and what editors usually call theirs; any other name stays as it was written.
 SECTION_TITLES = {
@@ -94,12 +96,12 @@ class Piece:
 
 Said = TypeVar("Said", str, tuple[str, str])
 Teller = Callable[[Span], Iterable[Piece]]
-_tellers: dict[str, Teller] = {}
+_tellers: Registry[str, Teller] = Registry()
 
 
 def register(name: str, teller: Teller) -> None:
     """Register an app's source of newspaper stories, in `AppConfig.ready`."""
-    _tellers[name] = teller
+    _tellers.add(name, teller)
 
 
 def gather(span: Span) -> list[Piece]:

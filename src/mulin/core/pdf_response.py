@@ -7,26 +7,35 @@ from collections.abc import Callable, Sequence
 from django.http import HttpResponse
 
 from mulin.core.exports import Disclosure, as_download
+from mulin.core.registry import DeprecatedList, Registry
 from mulin.engines import typeset
 from mulin.engines.typeset.press import Name
 
-_dressers: list[Callable[[str], typeset.Look | None]] = []
-sees_badly: list[Callable[[int], bool]] = []  # apps that know it of a person, by her key, add themselves
+_dressers: Registry[object, Callable[[str], typeset.Look | None]] = Registry()
+_large_print_checks: Registry[str, Callable[[int], bool]] = Registry()
+
+
+def register_large_print_check(name: str, check: Callable[[int], bool]) -> None:
+    """Register an app's test of whether the person with a primary key needs large print."""
+    _large_print_checks.add(name, check)
+
+
+sees_badly = DeprecatedList(register_large_print_check)
 
 
 def in_large(person: int | None) -> bool:
     """Return whether letters to the person with this primary key are set in large print."""
-    return person is not None and any(knows(person) for knows in sees_badly)
+    return person is not None and any(knows(person) for knows in _large_print_checks.values())
 
 
-def dress(dresser: Callable[[str], typeset.Look | None]) -> None:
+def register_theme_provider(dresser: Callable[[str], typeset.Look | None]) -> None:
     """Register a function that returns the print theme of the community at a place path."""
-    _dressers.append(dresser)
+    _dressers.add(dresser, dresser)
 
 
 def look_of(path: str) -> typeset.Look | None:
     """Return the colours and logo for paper from a place, or None for Mulin's own."""
-    return next((found for dresser in _dressers if path and (found := dresser(path))), None)
+    return next((found for dresser in _dressers.values() if path and (found := dresser(path))), None)
 
 
 def local_sheet(kind: Name, data: typeset.Piece | Sequence[typeset.Piece], place_path: str) -> typeset.Sheet:

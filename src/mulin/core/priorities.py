@@ -15,6 +15,7 @@ from django.utils.translation import ngettext
 from mulin.core.costs import said
 from mulin.core.gate import Viewer
 from mulin.core.language import in_english
+from mulin.core.registry import Registry
 from mulin.engines import typeset
 from mulin.engines.budget import Line, Outcome, State
 
@@ -128,12 +129,12 @@ def worded(title: str, names: Sequence[str], outcome: Outcome, unit: str = "") -
 
 
 Source = Callable[[str, Viewer], list[Priorities]]
-_sources: dict[str, Source] = {}
+_sources: Registry[str, Source] = Registry()
 
 
 def register(name: str, source: Source) -> None:
     """Register a function that returns the final budget results under a register number, as a viewer may see them."""
-    _sources[name] = source
+    _sources.add(name, source)
 
 
 def published(number: str, viewer: Viewer) -> list[Priorities]:

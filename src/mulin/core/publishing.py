@@ -6,26 +6,27 @@ outside the database (mail, print, files) is a row of the job table, never done 
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Callable
 from typing import Any, TypeVar
 
+from mulin.core.registry import Registry
+
 Event = TypeVar("Event")
-_handlers: dict[type[Any], list[Callable[[Any], None]]] = defaultdict(list)
+_handlers: Registry[type[Any], tuple[Callable[[Any], None], ...]] = Registry()
 
 
 def subscribe(kind: type[Event], handler: Callable[[Event], None]) -> None:
     """Subscribe a handler to an event class; subscribing the same handler again changes nothing."""
-    if handler not in _handlers[kind]:
-        _handlers[kind].append(handler)
+    if handler not in handlers(kind):
+        _handlers.add(kind, (*handlers(kind), handler))
 
 
 def handlers(kind: type[Any]) -> tuple[Callable[[Any], None], ...]:
     """Return the handlers subscribed to an event class."""
-    return tuple(_handlers.get(kind, ()))
+    return _handlers.get(kind, ())
 
 
 def publish(event: object) -> None:
     """Call every handler of the event at once, in the current transaction."""
-    for handler in _handlers[type(event)]:
+    for handler in handlers(type(event)):
         handler(event)

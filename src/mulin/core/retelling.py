@@ -13,6 +13,7 @@ from datetime import date
 from django.utils.translation import gettext, gettext_noop
 
 from mulin.core.language import in_english, short_day
+from mulin.core.registry import Registry
 
 WHOLE = frozenset(
     {
@@ -40,12 +41,13 @@ PATTERNS = {
     form: re.compile(BLANK.sub(lambda blank: f"(?P<{blank[1]}>{DAYS.get(blank[1], '.+')})", re.escape(form)))
     for form in FORMS
 }
-known = set(WHOLE)
+_phrases: Registry[str, str] = Registry()
 
 
 def register(*phrases: str) -> None:
     """Register Chinese phrases that an app stores; each is marked with `gettext_noop` where it is defined."""
-    known.update(phrases)
+    for phrase in phrases:
+        _phrases.add(phrase, phrase)
 
 
 def _days(blanks: dict[str, str]) -> dict[str, str]:
@@ -59,7 +61,7 @@ def retold(text: str, named: Callable[[str], str] = str) -> str:
     """Translate a stored text that Mulin composed, leaving others as they are; `named` translates names in it."""
     if not text or not in_english():
         return text
-    if text in known:
+    if text in WHOLE or text in _phrases:
         return gettext(text)
     for form, pattern in PATTERNS.items():
         if found := pattern.fullmatch(str(text)):

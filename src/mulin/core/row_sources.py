@@ -14,6 +14,7 @@ from uuid import UUID
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
+from mulin.core.registry import Registry
 
 Value = str | int | bool | date | None
 
@@ -70,12 +71,12 @@ class RowSource:
     field: str = "words"
 
 
-_SOURCES: dict[str, RowSource] = {}
+_SOURCES: Registry[str, RowSource] = Registry()
 
 
 def register(source: RowSource) -> None:
     """Register a source of spreadsheet rows."""
-    _SOURCES[source.name] = source
+    _SOURCES.add(source.name, source)
 
 
 def list_sources(viewer: Viewer) -> list[RowSource]:

@@ -17,16 +17,28 @@ from mulin.core.jobs.models import Job
 from mulin.core.jobs.work import Work
 from mulin.core.records import checks, retention_job
 from mulin.core.records.days import ZONE, local_day
+from mulin.core.registry import Registry
 
 VERIFY = "verify"
 STRIDE = 7  # minutes between one street and the next; it shares no factor with 60
-HOURS: list[tuple[time, str]] = [
+HOURS = (
     (time(1, 0), retention_job.NAME),
     (time(1, 30), learning.NAME),
     (time(2, 0), topics.NAME),
     (time(2, 30), measuring.JOB),
     (time(3, 0), VERIFY),
-]
+)
+_added_hours: Registry[str, time] = Registry()
+
+
+def register_hour(kind: str, hour: time) -> None:
+    """Register the local time at which a further job type is queued each night."""
+    _added_hours.add(kind, hour)
+
+
+def list_schedule() -> list[tuple[time, str]]:
+    """Return the hour and job type of each nightly job."""
+    return [*HOURS, *((hour, kind) for kind, hour in _added_hours.items())]
 
 
 def find_delay() -> timedelta:
@@ -50,13 +62,14 @@ def find_delay() -> timedelta:
 
 def ask_due(now: datetime) -> None:
     """Queue each nightly job whose hour has passed today, so that a missed night is caught up in the morning."""
-    clock, day = now.astimezone(ZONE).time(), local_day(now)
+    clock, day, schedule = now.astimezone(ZONE).time(), local_day(now), list_schedule()
+    kinds = [kind for _hour, kind in schedule]
     # a night that was run under a clock far ahead must not count as done when its day comes
-    early = Job.objects.filter(kind__in=[kind for _hour, kind in HOURS], asked_at__gt=now + FARTHEST).exclude(key=None)
+    early = Job.objects.filter(kind__in=kinds, asked_at__gt=now + FARTHEST).exclude(key=None)
     if early.exists():
         early.update(key=None)
     delay = find_delay()
-    for hour, kind in HOURS:
+    for hour, kind in schedule:
         if clock >= (datetime.combine(day, hour) + delay).time():
             jobs.ask(kind, by=SYSTEM, now=now, key=f"{kind}:{day.isoformat()}")
 

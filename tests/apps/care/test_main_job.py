@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import timedelta
 
 import pytest
@@ -33,11 +34,11 @@ def world() -> World:
 
 
 @pytest.fixture
-def told(monkeypatch: pytest.MonkeyPatch) -> list[HelpGiven]:
+def told() -> Iterator[list[HelpGiven]]:
     """What others hear of help that was given."""
     heard: list[HelpGiven] = []
-    monkeypatch.setitem(publishing._handlers, HelpConfirmed, [lambda event: heard.extend(event.given)])
-    return heard
+    with publishing._handlers.override({HelpConfirmed: (lambda event: heard.extend(event.given),)}):
+        yield heard
 
 
 def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, told: list[HelpGiven]) -> None:

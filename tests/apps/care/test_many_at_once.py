@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import timedelta
 
 import pytest
@@ -36,10 +37,10 @@ def world() -> World:
 
 
 @pytest.fixture
-def told(monkeypatch: pytest.MonkeyPatch) -> list[HelpGiven]:
+def told() -> Iterator[list[HelpGiven]]:
     heard: list[HelpGiven] = []
-    monkeypatch.setitem(publishing._handlers, HelpConfirmed, [lambda event: heard.extend(event.given)])
-    return heard
+    with publishing._handlers.override({HelpConfirmed: (lambda event: heard.extend(event.given),)}):
+        yield heard
 
 
 def two(world: World) -> list[Pair]:

@@ -118,7 +118,7 @@ def test_without_the_permission_no_number_matches_and_no_mark_is_written(worker,
     assert cells == [{}, {"性别": "男"}]
 
 
-def test_rows_of_another_source_are_matched_by_their_key(worker, monkeypatch):
+def test_rows_of_another_source_are_matched_by_their_key(worker):
     columns = (
         SourceColumn("number", "单号", ("维修单号",)),
         SourceColumn("day", "完工", ("完工日期",)),
@@ -129,12 +129,12 @@ def test_rows_of_another_source_are_matched_by_their_key(worker, monkeypatch):
         SourceRow("A2", "/desk/", {"number": "008", "day": None, "fixed": None}),
     ]
     source = RowSource("repairs", "维修单", "voice.read", columns, "number", lambda _query: rows)
-    monkeypatch.setitem(row_sources._SOURCES, "repairs", source)
-    heads = "维修单号 完工日期(YYYYMMDD) 是否修好"
-    assert "完工日期：1 行档案里没有 A2" in worker.upload(build_sheet("维修回复表", heads))
-    assert read_rows(worker.download()) == ["007 20260602 是", "008 _ _"]
-    assert "第 3 行 009：系统里没有" in worker.upload(build_sheet("维修回复表", heads, "009 _ _", "007 _ _"))
-    assert read_rows(worker.download()) == ["009 _ _", "007 20260602 是"]
+    with row_sources._SOURCES.override({"repairs": source}):
+        heads = "维修单号 完工日期(YYYYMMDD) 是否修好"
+        assert "完工日期：1 行档案里没有 A2" in worker.upload(build_sheet("维修回复表", heads))
+        assert read_rows(worker.download()) == ["007 20260602 是", "008 _ _"]
+        assert "第 3 行 009：系统里没有" in worker.upload(build_sheet("维修回复表", heads, "009 _ _", "007 _ _"))
+        assert read_rows(worker.download()) == ["009 _ _", "007 20260602 是"]
 
 
 def test_no_number_is_stored_when_a_row_of_people_is_taken_for_the_heads(worker):

@@ -10,6 +10,6 @@ from mulin.core.jobs import kinds
 
 
 @pytest.fixture(autouse=True)
-def _own_kinds(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.setattr(kinds, "_kinds", dict(kinds._kinds))
-    return
+def _own_kinds() -> Iterator[None]:
+    with kinds._kinds.override():
+        yield

@@ -56,11 +56,11 @@ def matter(town):
 
 
 @pytest.fixture
-def heard(monkeypatch):
+def heard():
     """What meetings tell the others."""
     told = []
-    monkeypatch.setitem(publishing._handlers, MeetingDecided, [told.append])
-    return told
+    with publishing._handlers.override({MeetingDecided: (told.append,)}):
+        yield told
 
 
 def wanted(matter):
@@ -160,19 +160,19 @@ def test_what_was_left_over_waits_for_another_meeting(town, matter, heard):
     nothing_found()
 
 
-def test_a_handler_that_fails_undoes_the_decision(town, matter, monkeypatch):
+def test_a_handler_that_fails_undoes_the_decision(town, matter):
     def broken(event):
         raise RuntimeError
 
-    monkeypatch.setitem(publishing._handlers, MeetingDecided, [broken])
-    number = called(town, matter)
-    sign_in(number=number, office=town.head, by=town.secretary, now=START)
-    before = Entry.objects.count()
-    with pytest.raises(RuntimeError):
-        dispose(number=number, order=1, text="换灯", by=town.secretary, now=START)
-    assert Entry.objects.count() == before
-    assert AgendaItem.objects.get().disposition == ""
-    nothing_found()
+    with publishing._handlers.override({MeetingDecided: (broken,)}):
+        number = called(town, matter)
+        sign_in(number=number, office=town.head, by=town.secretary, now=START)
+        before = Entry.objects.count()
+        with pytest.raises(RuntimeError):
+            dispose(number=number, order=1, text="换灯", by=town.secretary, now=START)
+        assert Entry.objects.count() == before
+        assert AgendaItem.objects.get().disposition == ""
+        nothing_found()
 
 
 def test_a_meeting_nobody_asked_for(town):

@@ -10,10 +10,10 @@ from mulin.core.meetings.rules import (
     Phase,
     Procedure,
     Share,
-    claim,
     claims,
     from_facts,
     insist,
+    register_event_types,
     why,
 )
 from mulin.core.meetings.rules.validity import Finding
@@ -121,13 +121,13 @@ def test_a_procedure_is_read_again_from_its_facts():
     assert HEARING.source("notice_days") == "local"
 
 
-def test_a_verb_belongs_to_one_app_and_never_to_two(monkeypatch):
-    monkeypatch.setattr(claims, "_claimed", {})
-    claim(["sung"], "choir")
-    claim(["sung"], "choir")
+@claims._claimed.override()
+def test_a_verb_belongs_to_one_app_and_never_to_two():
+    register_event_types(["sung"], "choir")
+    register_event_types(["sung"], "choir")
     for verbs, app in ((["sung"], "band"), (["called"], "choir")):
         with pytest.raises(ValueError, match="is taken by"):
-            claim(verbs, app)
+            register_event_types(verbs, app)
 
 
 def test_an_empty_list_of_a_hearing_is_not_also_short_of_affected_people():

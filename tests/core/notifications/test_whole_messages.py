@@ -150,16 +150,14 @@ def test_nothing_of_a_mediation_goes_by_sms(
     assert "调解" in lines(world, at(10))[0].words
 
 
-def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(
-    world: World, monkeypatch: pytest.MonkeyPatch
-) -> None:
+@kinds._kinds.override(clear=True)
+def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) -> None:
     heard = []
     kind = kinds.Kind(
         "test.offer",
         reword=lambda rows, now: {row.pk: kinds.Wording(f"{'长' * 40}{now:%H}点") for row in rows},
         on_told=lambda row, now: heard.append((row.text[40:], now)),
     )
-    monkeypatch.setattr(kinds, "_kinds", {})
     kinds.register(kind)
     choose(world, Way.SMS)
     personal.tell([personal.Note(world.wang, "BM-1", "轮到您了", kind=kind.name)], now=at(10))

@@ -16,7 +16,7 @@ from django.test.utils import CaptureQueriesContext
 from mulin.apps.voice.actions import joining
 from mulin.core.records.models import Entry
 from mulin.portal.api import declaring
-from mulin.portal.api.declaring import ENDPOINTS
+from mulin.portal.api.declaring import list_endpoints
 from tests.browsers import signed_in
 from tests.portal.api.rows import NAME, PHONE, WORDS, make, matter
 from tests.world import NOON, World, build
@@ -213,6 +213,6 @@ def test_search_engines_are_kept_from_matters(world: World, client: Client, path
 def test_the_document_names_every_address_there_is() -> None:
     document = json.loads(Client().get("/api/openapi.json").content)
     assert document["openapi"] == "3.1.0"
-    assert {one.path for one in ENDPOINTS.values()} <= set(document["paths"])
+    assert {one.path for one in list_endpoints()} <= set(document["paths"])
     operations = [one["operationId"] for path in document["paths"].values() for one in path.values()]
     assert len(operations) == len(set(operations)) == 20

@@ -60,6 +60,6 @@ class CareConfig(AppConfig):
         events.subscribe(events.HelpMoved, wrong_person.on_help_moved)
         whole_street.register()
         contacts.register(acts.KIND, emergency.second)
-        pdf_response.sees_badly.append(paper.sees_badly)
+        pdf_response.register_large_print_check(self.label, paper.sees_badly)
         availability.register("care", week.coming)
         appointments.register(notices.TO_HOME, notices.TO_HELPER)

@@ -36,4 +36,4 @@ def _tell(line: Line) -> tuple[str, str]:
 def register() -> None:
     """Name the teller."""
     entry_text.register([THREAD], _tell)
-    entry_text.call_residents(THREAD, _("办活动的居民"))
+    entry_text.register_resident_label(THREAD, _("办活动的居民"))

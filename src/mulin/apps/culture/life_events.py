@@ -201,9 +201,9 @@ def _find_active_guests(since: datetime) -> QuerySet[Any, Any]:
     return guests.list_guests().filter(found).values("pk")
 
 
-groups.successor_pages.append(_find_successor_page)
-guests.active_since.append(_find_active_guests)
-guests.checked_elsewhere.append(list_unchecked_guests)
+groups.register_successor_page("culture", _find_successor_page)
+guests.register_activity_source("culture", _find_active_guests)
+guests.register_namesake_check("culture", list_unchecked_guests)
 life_events.register(
     "activities",
     Part(

@@ -37,7 +37,7 @@ class DeliberationConfig(AppConfig):
         from mulin.core.meetings.views import record  # noqa: PLC0415
         from mulin.core.notifications import contacts  # noqa: PLC0415
 
-        rules.claim(room.VERBS, self.label)
+        rules.register_event_types(room.VERBS, self.label)
         register(heard)
         record.register(self.label, extend_record)
         announced.register(self.label, posted_until)

@@ -34,7 +34,7 @@ def _without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
 
 def register() -> None:
     """Register the election tasks, and withhold the tasks of an election's meeting from its candidates."""
-    owed.recusals.append(owed.Recusal("meeting.call", recused, "election__meeting__thread__number"))
+    owed.register_recusal("election", owed.Recusal("meeting.call", recused, "election__meeting__thread__number"))
     owed.register(
         owed.Kind(
             name="election.next",

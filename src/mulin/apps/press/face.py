@@ -76,7 +76,7 @@ def worn(path: str) -> typeset.Look | None:
 
 def register() -> None:
     """Register the PDF style, policies, entry texts and check of logos and signs."""
-    pdf_response.dress(worn)
+    pdf_response.register_theme_provider(worn)
     gate.register(Identity, gate.Public(VERB))
     gate.register(Sign, SignPolicy())
     entry_text.register((KIND,), tell)

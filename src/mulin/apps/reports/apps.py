@@ -22,4 +22,4 @@ class ReportsConfig(AppConfig):
         checks.register()
         topics.register()
         entry_text.register(("brief",), tell)
-        personal_data.on_release("reports.Topic", lambda voice: voice.topics.clear())
+        personal_data.register_voice_unlinker("reports.Topic", lambda voice: voice.topics.clear())

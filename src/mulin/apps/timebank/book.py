@@ -30,7 +30,9 @@ def _locks(vendor: str) -> list[str]:
 
 def lock() -> None:
     """Register the ledger's append-only guards, which every migration restores and `mulin verify` checks."""
-    appendonly.bring(appendonly.Locks(f"{PREFIX}_row", _locks, lambda vendor: unguard(vendor, PREFIX)))
+    appendonly.register_custom_triggers(
+        appendonly.Locks(f"{PREFIX}_row", _locks, lambda vendor: unguard(vendor, PREFIX))
+    )
 
 
 def seconds(at: datetime) -> int:

@@ -44,7 +44,7 @@ class VoiceConfig(AppConfig):
         from mulin.apps.voice.queries import beforehand, timeline, voices  # noqa: PLC0415
         from mulin.apps.voice.wechat import media  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
-        from mulin.core.meetings.beforehand import sources  # noqa: PLC0415
+        from mulin.core.meetings.beforehand import register as register_meeting_input  # noqa: PLC0415
         from mulin.core.notifications import contacts  # noqa: PLC0415
         from mulin.core.people import search as people  # noqa: PLC0415
         from mulin.core.records import entry_text  # noqa: PLC0415
@@ -74,6 +74,6 @@ class VoiceConfig(AppConfig):
         meetings.subscribe()
         speakers.subscribe()
         events.subscribe(events.ConsentWithdrawn, consent.on_consent_withdrawn)
-        sources.append(beforehand.sent)
-        people.by_phone.append(voices.gave)
+        register_meeting_input(self.label, beforehand.sent)
+        people.register_phone_lookup(self.label, voices.gave)
         entry_text.register(("voice", "matter"), timeline.tell)

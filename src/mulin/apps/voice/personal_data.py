@@ -32,6 +32,7 @@ from mulin.core.people.phone import digits
 from mulin.core.records.models import Entry, Sealed, Thread
 from mulin.core.records.sealed import shred
 from mulin.core.records.writing import writing
+from mulin.core.registry import Registry
 
 _OVER = (Phase.CLOSED, Phase.MERGED)
 _OWN = (
@@ -53,7 +54,7 @@ class Text:
     row: Sealed
 
 
-_unties: dict[str, Callable[[Voice], None]] = {}
+_unties: Registry[str, Callable[[Voice], None]] = Registry()
 
 
 def voices_of(person: Person) -> QuerySet[Voice]:
@@ -217,9 +218,9 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:
     return Done(sum(not row.stays for row in before), tuple(personal_data.kept(row.stays for row in before)))
 
 
-def on_release(model: str, untie: Callable[[Voice], None]) -> None:
+def register_voice_unlinker(model: str, untie: Callable[[Voice], None]) -> None:
     """Register how another app's model unlinks itself from an erased voice; this section then covers that model."""
-    _unties[model] = untie
+    _unties.add(model, untie)
     register()
 
 

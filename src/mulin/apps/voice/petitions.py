@@ -14,7 +14,7 @@ from mulin.apps.voice.queries.petitions import HANDLE, at_desk
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.notifications.policies import withhold
+from mulin.core.notifications.policies import register_withheld_notifications
 from mulin.core.records import checks, owed
 from mulin.core.records.checks import Finding, compared
 from mulin.core.records.models import Entry
@@ -64,7 +64,7 @@ def _check() -> Iterator[int | Finding]:
 def register() -> None:
     """Register the petition policy, the hiding of calls from recused staff, the check and the task."""
     gate.register(Petition, PetitionPolicy())
-    withhold("voice", _standing_aside)
+    register_withheld_notifications("voice", _standing_aside)
     checks.register(checks.Check("信访", Petition.objects.count, _check))
     owed.register(
         owed.Kind(

@@ -73,4 +73,4 @@ def register() -> None:
     spoken = ("words__text", "where", "corrections__words__text")
     search.register(Kind(VOICE, _("诉求"), Voice.objects.count, _voices, spoken))
     search.register(Kind(MATTER, _("事项"), Matter.objects.count, _matters, ("title", "description", "where")))
-    sealed.listen(_shredded)
+    sealed.register_erasure_listener(_shredded)

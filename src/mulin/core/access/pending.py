@@ -11,10 +11,11 @@ from django.utils.crypto import constant_time_compare
 from django.utils.http import url_has_allowed_host_and_scheme
 
 from mulin.core.access.models import Login
+from mulin.core.registry import Registry
 
 KEY = "access.pending"
 PATIENCE = timedelta(minutes=10)
-_LANDINGS: list[Callable[[Login], str]] = []
+_LANDINGS: Registry[object, Callable[[Login], str]] = Registry()
 
 
 def begin(request: HttpRequest, login: Login, *, onward: str, now: datetime) -> None:
@@ -53,13 +54,12 @@ def safe(request: HttpRequest, target: str) -> str:
 
 def register_landing(choose: Callable[[Login], str]) -> None:
     """Register a function that may choose a login's first page after sign-in; it returns "" to pass."""
-    if choose not in _LANDINGS:
-        _LANDINGS.append(choose)
+    _LANDINGS.add(choose, choose)
 
 
 def landing(login: Login) -> str:
     """Return a login's first page: a registered choice, else `MULIN_LANDING` for its kind, else the home page."""
-    for choose in _LANDINGS:
+    for choose in _LANDINGS.values():
         if address := choose(login):
             return address
     chosen: dict[str, str] = getattr(settings, "MULIN_LANDING", {})

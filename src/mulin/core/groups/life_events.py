@@ -15,12 +15,17 @@ from mulin.core.people import life_events
 from mulin.core.people.life_events import Departing, Merged, Part, Undoing, ends
 from mulin.core.people.models import Departure, Person
 from mulin.core.records.days import local_day
+from mulin.core.registry import Registry
 
 A_DAY = timedelta(days=1)
 OUTLAST_A_MOVE = (Kind.BRANCH, Kind.COLLECTIVE)  # left by a transfer or a decision, not by moving house
 GATHERINGS = (Kind.ASSOCIATION, Kind.TEAM)  # their members rely on whoever leads them
-# An app with its own page for naming a group's leader gives its address and verb; None for other groups.
-successor_pages: list[Callable[[Group], tuple[str, str] | None]] = []
+_successor_pages: Registry[str, Callable[[Group], tuple[str, str] | None]] = Registry()
+
+
+def register_successor_page(name: str, find: Callable[[Group], tuple[str, str] | None]) -> None:
+    """Register a function that gives the URL and permission of an app's page for naming a group's leader, or None."""
+    _successor_pages.add(name, find)
 
 
 def name_vacancy(group: Group, title: str) -> str:
@@ -53,7 +58,7 @@ def _list_dependants(group: Group, today: date) -> QuerySet[Person]:
 
 
 def _ask_successor(work: Departing, group: Group, title: str) -> None:
-    own = (page for find in successor_pages if (page := find(group)))
+    own = (page for find in _successor_pages.values() if (page := find(group)))
     url, verb = next(own, (reverse("offices", args=[group.uuid]), "places.edit"))
     subject = name_vacancy(group, title)
     work.ask_successor(subject, f"{group.name} {title}", place_path=group.place_path, url=url, url_verb=verb)

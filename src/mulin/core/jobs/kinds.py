@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any
 
 from django.utils.functional import Promise
 
+from mulin.core.registry import Registry
+
 if TYPE_CHECKING:  # the package imports this module before Django has loaded models
     from mulin.core.jobs.models import Job
     from mulin.core.jobs.work import Work
@@ -35,7 +37,7 @@ class Kind:
     attempts: int = 5
 
 
-_kinds: dict[str, Kind] = {}
+_kinds: Registry[str, Kind] = Registry()
 
 
 def register(
@@ -54,7 +56,7 @@ def register(
     `lease` must be longer than one step and the computing before it, unless that is done in `Work.held()`.
     `attempts` is how often a job may fail, or be killed without finishing a step, before it is given up.
     """
-    _kinds[name] = Kind(name, run, title, title_for, dict(tells or {}), leads_to, lease, attempts)
+    _kinds.add(name, Kind(name, run, title, title_for, dict(tells or {}), leads_to, lease, attempts))
 
 
 def known() -> dict[str, Kind]:

@@ -17,6 +17,7 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct, following
 from mulin.core.notifications.actions import PLAIN, Details, Draft
+from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
@@ -44,12 +45,12 @@ class Recipient:
 
 
 Source = Callable[[Topics], Iterable[Recipient]]
-_sources: dict[str, Source] = {}
+_sources: Registry[str, Source] = Registry()
 
 
 def register(name: str, source: Source) -> None:
     """Register an app's function that lists the people concerned by agenda topics."""
-    _sources[name] = source
+    _sources.add(name, source)
 
 
 def _asked(meeting: Meeting, state: rules.Meeting) -> Iterator[Draft]:

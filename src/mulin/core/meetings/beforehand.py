@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Meeting
 from mulin.core.notifications import following
+from mulin.core.registry import DeprecatedList, Registry
 
 ITEM, WORDS = "item", "words"
 
@@ -24,12 +25,20 @@ class Sent:
     url: str
 
 
-sources: list[Callable[[Meeting, Viewer], Iterable[Sent]]] = []
+_sources: Registry[str, Callable[[Meeting, Viewer], Iterable[Sent]]] = Registry()
+
+
+def register(name: str, source: Callable[[Meeting, Viewer], Iterable[Sent]]) -> None:
+    """Register an app's function that lists the suggestions and comments sent to a meeting."""
+    _sources.add(name, source)
+
+
+sources = DeprecatedList(register)
 
 
 def sent(meeting: Meeting, viewer: Viewer) -> list[Sent]:
     """List the suggestions and comments sent to a meeting that the viewer may read."""
-    return [one for source in sources for one in source(meeting, viewer)]
+    return [one for source in _sources.values() for one in source(meeting, viewer)]
 
 
 def coming(meeting: Meeting, viewer: Viewer) -> tuple[int, list[str]]:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from mulin.core.meetings.models import Meeting
+from mulin.core.registry import Registry
 
 KINDS = (Meeting.Kind.COLLECTIVE, Meeting.Kind.OWNERS)
 
@@ -41,12 +42,12 @@ class Source:
     follow: Callable[[str], Step | None]
 
 
-_sources: dict[str, Source] = {}
+_sources: Registry[str, Source] = Registry()
 
 
 def register(name: str, source: Source) -> None:
     """Register an app's source of drafts for meetings to decide."""
-    _sources[name] = source
+    _sources.add(name, source)
 
 
 def find_draft(kind: str, number: str) -> Draft | None:

@@ -16,6 +16,7 @@ from django.utils.functional import Promise
 from mulin.core.meetings.rules import from_facts, wording
 from mulin.core.meetings.rules.limits import laxer_than_street
 from mulin.core.meetings.rules.usual import SHIPPED
+from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
@@ -34,14 +35,19 @@ class Kind:
 
 
 MEETINGS = Kind(SHIPPED, from_facts, wording.figures, wording.in_short, laxer_than_street, "meeting.call")
-OF_APPS: dict[str, Kind] = {}
+_kinds: Registry[str, Kind] = Registry()
 
 
 def register(name: str, kind: Kind) -> None:
     """Register an app's kind of dated rules."""
-    OF_APPS[name] = kind
+    _kinds.add(name, kind)
+
+
+def list_app_kinds() -> list[Kind]:
+    """Return the kinds of dated rules that apps have registered."""
+    return list(_kinds.values())
 
 
 def of(code: str) -> Kind:
     """Return the kind of rules that a code belongs to; the default is meeting procedures."""
-    return next((kind for kind in OF_APPS.values() if code in kind.shipped), MEETINGS)
+    return next((kind for kind in _kinds.values() if code in kind.shipped), MEETINGS)

@@ -21,9 +21,10 @@ from mulin.core.notifications.date_wording import Difference, Slot, Style, word_
 from mulin.core.notifications.kinds import Wording
 from mulin.core.notifications.models import DATED, HEARD, Notification
 from mulin.core.people.models import Person
+from mulin.core.registry import Registry
 
 LAPSED = Notification.Outcome.LAPSED
-_styles: dict[str, Style] = {}
+_styles: Registry[str, Style] = Registry()
 
 
 @dataclass(frozen=True)
@@ -74,7 +75,7 @@ def for_people(people: Iterable[Person | None], subject: Subject, change: Change
 def register(*styles: Style) -> None:
     """Register an app's wording styles for date notifications, in `AppConfig.ready`."""
     for style in styles:
-        _styles[DATED + style.name] = style
+        _styles.add(DATED + style.name, style)
         kinds.register(kinds.Kind(DATED + style.name, reword=_reword, on_told_late=_correct))
 
 

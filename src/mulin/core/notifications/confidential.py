@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 
+from mulin.core.registry import Registry
+
 Finder = Callable[[Collection[str]], set[str]]
-_finders: dict[str, Finder] = {}
+_finders: Registry[str, Finder] = Registry()
 
 
 def register(app: str, find: Finder) -> None:
     """Register an app's function that picks its confidential register numbers out of a given set."""
-    _finders[app] = find
+    _finders.add(app, find)
 
 
 def find_confidential(numbers: Collection[str]) -> set[str]:

@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from uuid import UUID
 
+from mulin.core.registry import Registry
+
 
 @dataclass(frozen=True)
 class Contact:
@@ -19,12 +21,12 @@ class Contact:
 
 
 Resolver = Callable[[Iterable[str]], dict[str, Contact]]
-_resolvers: dict[str, Resolver] = {}
+_resolvers: Registry[str, Resolver] = Registry()
 
 
 def register(app: str, resolve: Resolver) -> None:
     """Register an app's function that resolves its register numbers to contacts."""
-    _resolvers[app] = resolve
+    _resolvers.add(app, resolve)
 
 
 def contacts(app: str, numbers: Iterable[str]) -> dict[str, Contact]:

@@ -8,6 +8,7 @@ from datetime import datetime
 
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.short_forms import Short
+from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
@@ -37,12 +38,12 @@ class Kind:
     at_once: bool = False
 
 
-_kinds: dict[str, Kind] = {}
+_kinds: Registry[str, Kind] = Registry()
 
 
 def register(kind: Kind) -> None:
     """Register a notification kind, in `AppConfig.ready`."""
-    _kinds[kind.name] = kind
+    _kinds.add(kind.name, kind)
 
 
 def get_kind(name: str) -> Kind:

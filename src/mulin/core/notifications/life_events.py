@@ -24,7 +24,7 @@ class Messenger:
         return list(Person.with_guests.filter(pk__in=hearing.heard([about]).values("person")).order_by("pk"))
 
 
-life_events.messengers[:] = [Messenger()]
+life_events.register_messenger("notifications", Messenger())
 life_events.declare(
     "notifications",
     rests("notifications.Wish.person", "nothing is sent to her", Merged.ONE),

@@ -10,13 +10,14 @@ from django.db.models import Q, QuerySet
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import Follow, Notification, Wish
+from mulin.core.registry import Registry
 
-_withheld: dict[str, Callable[[Viewer], Q]] = {}
+_withheld: Registry[str, Callable[[Viewer], Q]] = Registry()
 
 
-def withhold(app: str, condition: Callable[[Viewer], Q]) -> None:
+def register_withheld_notifications(app: str, condition: Callable[[Viewer], Q]) -> None:
     """Register an app's filter for messages that a staff member must not see, such as complaints about them."""
-    _withheld[app] = condition
+    _withheld.add(app, condition)
 
 
 def worked_by(viewer: Viewer) -> Q:

@@ -24,6 +24,7 @@ from mulin.core.notifications.short_forms import Form, Short
 from mulin.core.people.models import Person
 from mulin.core.records import owed
 from mulin.core.records.days import local_day
+from mulin.core.registry import Registry
 
 Cause = Setback.Cause
 Basis = tuple[type[Model], int | None]  # a model and a primary key
@@ -75,12 +76,12 @@ class Watch:
     list_arrangements: Callable[[datetime], Iterable[Arrangement]]
 
 
-_watches: dict[str, Watch] = {}
+_watches: Registry[str, Watch] = Registry()
 
 
 def register(watch: Watch) -> None:
     """Register an app's arrangements for checking, in `AppConfig.ready`."""
-    _watches[watch.name] = watch
+    _watches.add(watch.name, watch)
     kinds.register(KIND)
     owed.register(
         owed.Kind(

@@ -9,14 +9,15 @@ from datetime import datetime
 from uuid import UUID
 
 from mulin.core.gate import Viewer
+from mulin.core.registry import Registry
 
-_writers: list[Callable[..., None]] = []
+_writers: Registry[str, Callable[..., None]] = Registry()
 _logged: ContextVar[set[tuple[UUID, str, str]] | None] = ContextVar("logged_looks", default=None)
 
 
 def register(writer: Callable[..., None]) -> None:
     """Set the function that stores access log rows."""
-    _writers[:] = [writer]
+    _writers.add("writer", writer)  # one key, because there is one log
 
 
 @contextmanager
@@ -31,7 +32,7 @@ def skip_repeated_looks() -> Iterator[None]:
 
 def log_look(subjects: Iterable[UUID], *, field: str, purpose: str, viewer: Viewer, now: datetime) -> None:
     """Record in the access log that the viewer read a field of these people; fail if no writer is set."""
-    (writer,) = _writers
+    (writer,) = _writers.values()
     if (logged := _logged.get()) is not None:
         subjects = [subject for subject in subjects if (subject, field, purpose) not in logged]
         logged.update((subject, field, purpose) for subject in subjects)

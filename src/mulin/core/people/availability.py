@@ -16,6 +16,7 @@ from mulin.core.language import short_day
 from mulin.core.people.models import Person
 from mulin.core.records.days import ZONE, local_day
 from mulin.core.refusals import Refusal
+from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
@@ -34,18 +35,18 @@ class Span:
 
 
 Source = Callable[[Collection[int], datetime, datetime], Iterable[Span]]
-_SOURCES: dict[str, Source] = {}
-_REMARKS: dict[str, Callable[[datetime], str]] = {}
+_SOURCES: Registry[str, Source] = Registry()
+_REMARKS: Registry[str, Callable[[datetime], str]] = Registry()
 
 
 def register(name: str, source: Source) -> None:
     """Register an app's function that lists the bookings of given people that overlap a period."""
-    _SOURCES[name] = source
+    _SOURCES.add(name, source)
 
 
-def remark(name: str, say: Callable[[datetime], str]) -> None:
+def register_booking_remark(name: str, say: Callable[[datetime], str]) -> None:
     """Register an app's function that returns a remark about help booked at a given time, or ""."""
-    _REMARKS[name] = say
+    _REMARKS.add(name, say)
 
 
 def remarks(at: datetime) -> list[str]:

@@ -17,6 +17,7 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.registry import Registry
 
 
 class Topic(TextChoices):
@@ -54,12 +55,12 @@ class Dealing:
 
 
 Source = Callable[[Person, Viewer, int], Iterable[Dealing]]
-_SOURCES: dict[str, tuple[Source, Topic]] = {}
+_SOURCES: Registry[str, tuple[Source, Topic]] = Registry()
 
 
 def register(name: str, source: Source, topic: Topic = Topic.OTHER) -> None:
     """Register an app's function that returns a person's latest history items for a viewer, newest first."""
-    _SOURCES[name] = source, topic
+    _SOURCES.add(name, (source, topic))
 
 
 def latest(person: Person, viewer: Viewer, most: int, topic: str = "") -> list[Dealing]:

@@ -62,7 +62,7 @@ def _store(departure: Departure, done: dict[str, Any]) -> None:
 
 def _tell(people: list[Person], text: str, now: datetime) -> str:
     about = f"BD-{uuid4().hex[:12].upper()}"
-    for messenger in life_events.messengers:
+    for messenger in life_events.list_messengers():
         messenger.tell(people, about, text, now)
     return about
 
@@ -99,7 +99,7 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
             work = Undoing(departure.noted_at, done[name][NOTES], done[name][STEPS], by, now, said, mistake)
             (part.undo or Undoing.put_back)(work)
             for about, undone, subject in done[name][NEWS]:
-                for messenger in life_events.messengers:
+                for messenger in life_events.list_messengers():
                     # Only people who had already received the first notice are told that it no longer holds.
                     heard = messenger.withdraw(about, now)
                     if heard and subject not in work.replaced:

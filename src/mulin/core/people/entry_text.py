@@ -8,12 +8,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.core.records.writing import Line
+from mulin.core.registry import DeprecatedList, Registry
 
 KIND = "rights"
 LIST_KIND = "people"
 LIST_TITLE = gettext_noop("居民登记")
-
-named_by: list[Callable[[Iterable[str]], dict[str, str]]] = []  # who a reference means; `core.access` knows
 
 _TELL: dict[str, Callable[[], str]] = {
     "rights.asked": lambda: _("有人申请查、改或删自己的资料"),
@@ -25,12 +24,21 @@ _TELL: dict[str, Callable[[], str]] = {
     "people.merged": lambda: _("同一个人的两份登记并成了一份"),
     "people.parted": lambda: _("把并在一起的两份登记又分开了"),
 }
+_name_lookups: Registry[str, Callable[[Iterable[str]], dict[str, str]]] = Registry()
+
+
+def register_name_lookup(name: str, lookup: Callable[[Iterable[str]], dict[str, str]]) -> None:
+    """Register a function that returns the names of staff members by their actor references."""
+    _name_lookups.add(name, lookup)
+
+
+named_by = DeprecatedList(register_name_lookup)
 
 
 def names(refs: Iterable[str]) -> dict[str, str]:
     """Return the names of staff members by their actor references."""
     wanted = set(refs)
-    return {ref: name for known in named_by for ref, name in known(wanted).items()} if wanted else {}
+    return {ref: name for known in _name_lookups.values() for ref, name in known(wanted).items()} if wanted else {}
 
 
 def tell(line: Line) -> tuple[str, str]:

@@ -22,16 +22,24 @@ from mulin.core.places.actions import clean_name
 from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key
 from mulin.core.places.queries import community_path
+from mulin.core.registry import Registry
 from mulin.core.typed import plain
 
 LONGEST_NAME = 120
 _NUMBER = re.compile(r"\+?\d[\d -]{5,}\d")
 _AROUND = " ,，:：()（）"
-# Each app that has guests gives the keys of the people who took part in something that ended after a moment.
-active_since: list[Callable[[datetime], QuerySet[Any, Any]]] = []
+_activity_sources: Registry[str, Callable[[datetime], QuerySet[Any, Any]]] = Registry()
+_namesake_checks: Registry[str, Callable[[], QuerySet[Any, Any]]] = Registry()
 
-# And those of the guests about whom it asks a worker itself, so that she is not asked twice.
-checked_elsewhere: list[Callable[[], QuerySet[Any, Any]]] = []
+
+def register_activity_source(name: str, source: Callable[[datetime], QuerySet[Any, Any]]) -> None:
+    """Register an app's query for the keys of the guests who took part in something that ended after a moment."""
+    _activity_sources.add(name, source)
+
+
+def register_namesake_check(name: str, find_keys: Callable[[], QuerySet[Any, Any]]) -> None:
+    """Register an app's query for the keys of guests whom it asks staff about itself, so nobody is asked twice."""
+    _namesake_checks.add(name, find_keys)
 
 
 @dataclass(frozen=True)
@@ -102,10 +110,17 @@ def list_guests() -> QuerySet[Person]:
     return Person.with_guests.filter(guest=True)
 
 
+def exclude_active(rows: QuerySet[Person], since: datetime) -> QuerySet[Person]:
+    """Exclude the guests who took part in something, in any app, that ended after a moment."""
+    for find_keys in _activity_sources.values():
+        rows = rows.exclude(pk__in=find_keys(since))
+    return rows
+
+
 def list_possible_residents() -> QuerySet[Person]:
     """Return the guests who have a resident's name, except those that an app asks staff about itself."""
     rows = list_guests().filter(has_namesake())
-    for find_keys in checked_elsewhere:
+    for find_keys in _namesake_checks.values():
         rows = rows.exclude(pk__in=find_keys())
     return rows
 

@@ -19,6 +19,7 @@ from mulin.core.gate import Viewer
 from mulin.core.labels import stored_label
 from mulin.core.people import merging
 from mulin.core.people.models import Person, Vacancy
+from mulin.core.registry import Registry
 
 
 class Gone(Enum):
@@ -200,18 +201,28 @@ class Part:
     preview: Callable[[Person, datetime], Iterable[str]] | None = None
 
 
-_parts: dict[str, Part] = {}
-messengers: list[Messenger] = []
+_parts: Registry[str, Part] = Registry()
+_messengers: Registry[str, Messenger] = Registry()
 
 
 def register(name: str, part: Part) -> None:
     """Register an app's departure handlers; the name is stored with each departure and must never change."""
-    _parts[name] = part
+    _parts.add(name, part)
 
 
 def declare(name: str, *links: Link) -> None:
     """Register an app's foreign keys to a person, for an app that needs no departure handlers."""
     register(name, Part(links))
+
+
+def register_messenger(name: str, messenger: Messenger) -> None:
+    """Register a way to notify the residents whom a departure affects."""
+    _messengers.add(name, messenger)
+
+
+def list_messengers() -> list[Messenger]:
+    """Return the registered ways to notify residents of a departure."""
+    return list(_messengers.values())
 
 
 def list_parts() -> dict[str, Part]:

@@ -25,6 +25,7 @@ from django.utils.functional import Promise
 from mulin.core.gate import Viewer
 from mulin.core.labels import model_of, stored_label
 from mulin.core.people.models import Person
+from mulin.core.registry import Registry
 
 Text = str | Promise
 Step = tuple[str, str, str | None, list[tuple[str | None, list[int]]]]  # model, field, new value, rows by old value
@@ -85,12 +86,12 @@ class Part:
     parted: Callable[[Merging], None] | None = None
 
 
-_parts: dict[str, Part] = {}
+_parts: Registry[str, Part] = Registry()
 
 
 def register(name: str, part: Part) -> None:
     """Register an app's rules for merging two records of a person."""
-    _parts[name] = part
+    _parts.add(name, part)
 
 
 def parts() -> Collection[Part]:

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import uuid
+from collections.abc import Iterable
 from datetime import date
-from typing import Any, ClassVar
+from typing import Any
 
 from django.db import models
 from django.utils.functional import Promise
@@ -18,6 +19,7 @@ from mulin.core.people.sensitive_models import HandoverSubject as HandoverSubjec
 from mulin.core.people.sensitive_models import IdentityNumber as IdentityNumber  # noqa: PLC0414
 from mulin.core.people.sensitive_models import Mark as Mark  # noqa: PLC0414
 from mulin.core.people.sensitive_models import MarkKind as MarkKind  # noqa: PLC0414
+from mulin.core.registry import Registry
 
 
 class Household(models.Model):
@@ -288,13 +290,20 @@ class DataRequest(models.Model):
 REQUEST_STATUS: dict[str, str | Promise] = {"open": _("待答复"), "done": _("已办理"), "refused": _("已驳回")}
 
 
+_service_labels: Registry[str, str | Promise] = Registry()
+
+
+def register_service_labels(choices: Iterable[tuple[str, str | Promise]]) -> None:
+    """Register the labels of the kinds of help that a certificate can name, by their codes."""
+    for code, label in choices:
+        _service_labels.add(code, label)
+
+
 class Proof(models.Model):
     """A printed certificate: the number of times and minutes between two dates, both inclusive.
 
     With a `thread` it certifies attendance there; without one, hours of volunteer help.
     """
-
-    SERVICES: ClassVar[dict[str, str | Promise]] = {}  # the time bank names its kinds of help
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     number = models.CharField(max_length=20, unique=True)
@@ -314,4 +323,4 @@ class Proof(models.Model):
     @property
     def kinds(self) -> list[str]:
         """The labels of the certified kinds of service."""
-        return [str(self.SERVICES[code]) for code in self.services.split(",") if code]
+        return [str(_service_labels[code]) for code in self.services.split(",") if code]

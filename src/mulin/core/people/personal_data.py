@@ -18,6 +18,7 @@ from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.registry import Registry
 
 Text = str | Promise
 
@@ -72,7 +73,7 @@ class Holding:
     busy: Callable[[], QuerySet[Any, Any]] | None = None
 
 
-_holdings: dict[str, Holding] = {}
+_holdings: Registry[str, Holding] = Registry()
 
 
 def register(
@@ -93,7 +94,7 @@ def register(
     `busy` returns the primary keys of people with something still open or archived there, who are not
     erased merely because a retention period has passed.
     """
-    _holdings[name] = Holding(name, title, lines, fates, erase, tuple(covers), rank, busy)
+    _holdings.add(name, Holding(name, title, lines, fates, erase, tuple(covers), rank, busy))
 
 
 def every() -> list[Holding]:

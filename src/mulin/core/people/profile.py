@@ -18,6 +18,7 @@ from django.db.models import Q
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.practices.state import get_switches
+from mulin.core.registry import Registry
 from mulin.core.workbench import Cell, Link
 from mulin.core.workbench.action_pages import Text
 
@@ -54,15 +55,15 @@ ProfileSource = Callable[[Person, Viewer, datetime], Profile]
 VisitSource = Callable[[Sequence[Person], Viewer, datetime], Iterable[tuple[int, datetime]]]
 VisitCondition = Callable[[Viewer, datetime | None], Q]
 CaseSource = Callable[[Sequence[Person], Viewer], Iterable[OpenCase]]
-_profiles: dict[str, ProfileSource] = {}
-_visits: dict[str, tuple[str, VisitSource]] = {}
-_visited: dict[str, VisitCondition] = {}
-_cases: dict[str, CaseSource] = {}
+_profiles: Registry[str, ProfileSource] = Registry()
+_visits: Registry[str, tuple[str, VisitSource]] = Registry()
+_visited: Registry[str, VisitCondition] = Registry()
+_cases: Registry[str, CaseSource] = Registry()
 
 
 def register(name: str, source: ProfileSource) -> None:
     """Register an app's contribution to a resident's record page."""
-    _profiles[name] = source
+    _profiles.add(name, source)
 
 
 def register_visits(name: str, source: VisitSource, *, verb: str, since: VisitCondition | None = None) -> None:
@@ -71,21 +72,21 @@ def register_visits(name: str, source: VisitSource, *, verb: str, since: VisitCo
     `since` returns a `Q` for people visited at or after a time, or ever. Without it the filter by last visit
     ignores these visits.
     """
-    _visits[name] = verb, source
+    _visits.add(name, (verb, source))
     if since:
-        _visited[name] = since
+        _visited.add(name, since)
 
 
 def register_cases(name: str, source: CaseSource) -> None:
     """Register a function that lists residents' open cases."""
-    _cases[name] = source
+    _cases.add(name, source)
 
 
 def build_profile(person: Person, viewer: Viewer, now: datetime) -> Profile:
     """Combine all apps' contributions to a resident's record page."""
     whole = Profile()
     switches = get_switches()
-    for name, source in reversed(_profiles.items()):  # the apps, which register last, before core
+    for name, source in reversed([*_profiles.items()]):  # the apps, which register last, before core
         if not switches.offers(f"{name}:", viewer, person.place_path):
             continue
         part = source(person, viewer, now)

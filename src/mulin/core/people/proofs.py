@@ -10,14 +10,15 @@ from collections.abc import Callable
 
 from mulin import canon
 from mulin.core.people.models import Proof
+from mulin.core.registry import Registry
 
 Counter = Callable[[Proof], int | None]
-_counters: dict[str, Counter] = {}
+_counters: Registry[str, Counter] = Registry()
 
 
 def register(kind: str, counter: Counter) -> None:
     """Register the function that recounts certified minutes for a thread kind; None means records are gone."""
-    _counters[kind] = counter
+    _counters.add(kind, counter)
 
 
 def minutes_today(proof: Proof) -> int | None:

@@ -112,7 +112,9 @@ def _by_letters(rows: QuerySet[Person], key: str, within: str) -> Q | None:
 def _reached_at(rows: QuerySet[Person], number: str) -> Q:
     """Return a `Q` for people with this telephone number on their record or given with a report."""
     stands = rows.exclude(phone="").alias(bare=phone.bare("phone")).filter(bare__contains=number)
-    return reduce(or_, (Q(pk__in=known(number)) for known in people_search.by_phone), Q(pk__in=stands.values("pk")))
+    return reduce(
+        or_, (Q(pk__in=keys) for keys in people_search.list_phone_matches(number)), Q(pk__in=stands.values("pk"))
+    )
 
 
 def _one_community(viewer: Viewer, within: str) -> str:

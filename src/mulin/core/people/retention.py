@@ -51,9 +51,7 @@ def _gone(now: datetime, days: int) -> QuerySet[Person]:
 def _idle_guests(now: datetime, days: int) -> QuerySet[Person]:
     since = before(now, days)
     rows = guests.list_guests().filter(added_at__lt=since).exclude(data_requests__state=DataRequest.State.OPEN)
-    for active in guests.active_since:
-        rows = rows.exclude(pk__in=active(since))
-    return personal_data.not_busy(rows).order_by("pk")
+    return personal_data.not_busy(guests.exclude_active(rows, since)).order_by("pk")
 
 
 def _forget(rows: Sequence[Person], now: datetime) -> int:

@@ -12,17 +12,35 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.people.models import Person
 from mulin.core.records import search
 from mulin.core.records.search import Kind, Text
+from mulin.core.registry import DeprecatedList, Registry
 
 PERSON = "person"
-by_paper: list[Callable[[str], int | None]] = []  # whose card, or other paper with a number, this number is on
-by_phone: list[
-    Callable[[str], QuerySet[Any, Any]]
-] = []  # who gave a number elsewhere than on her record, by its digits
+_number_lookups: Registry[str, Callable[[str], int | None]] = Registry()
+_phone_lookups: Registry[str, Callable[[str], QuerySet[Any, Any]]] = Registry()
+
+
+def register_number_lookup(name: str, lookup: Callable[[str], int | None]) -> None:
+    """Register a function that returns the key of the person whose card or other document has a number, or None."""
+    _number_lookups.add(name, lookup)
+
+
+def register_phone_lookup(name: str, lookup: Callable[[str], QuerySet[Any, Any]]) -> None:
+    """Register a query for the keys of people who gave a telephone number elsewhere than on their record."""
+    _phone_lookups.add(name, lookup)
+
+
+by_paper = DeprecatedList(register_number_lookup)
+by_phone = DeprecatedList(register_phone_lookup)
 
 
 def holder(text: str) -> int | None:
     """Return the primary key of the person whose card or other numbered document has this number, or None."""
-    return next((pk for whose in by_paper if (pk := whose(text))), None)
+    return next((pk for whose in _number_lookups.values() if (pk := whose(text))), None)
+
+
+def list_phone_matches(digits: str) -> list[QuerySet[Any, Any]]:
+    """Return each app's subquery for the keys of the people who gave it this telephone number."""
+    return [lookup(digits) for lookup in _phone_lookups.values()]
 
 
 def _people(keys: Sequence[int] | None) -> Iterator[Text]:

@@ -12,14 +12,15 @@ from mulin.core.people.ages import find_last_birth_date
 from mulin.core.people.models import Person
 from mulin.core.records import definitions
 from mulin.core.records.definitions import Case, Definition, Door, Span
+from mulin.core.registry import Registry
 
 Source = Callable[[Span], Iterable[int | None]]
-_SOURCES: dict[str, Source] = {}
+_SOURCES: Registry[str, Source] = Registry()
 
 
 def register(name: str, source: Source) -> None:
     """Register an app's function that returns the primary keys of the people who took part in a period."""
-    _SOURCES[name] = source
+    _SOURCES.add(name, source)
 
 
 def _living(span: Span, older_than: int) -> dict[int, str]:

@@ -19,6 +19,7 @@ from mulin.core.places.models import Facility
 from mulin.core.places.normal import name_key
 from mulin.core.records.days import ZONE, local_day
 from mulin.core.refusals import Refusal
+from mulin.core.registry import Registry
 
 ROOMS = ("activity", "library", "canteen", "service", "park", "school")  # the needs whose places people gather in
 OFFERED, MOST_OFFERED = "activity", 3
@@ -44,12 +45,12 @@ class Booking:
 
 
 Source = Callable[[Collection[int], datetime, datetime], Iterable[Booking]]
-_SOURCES: dict[str, Source] = {}
+_SOURCES: Registry[str, Source] = Registry()
 
 
 def register(name: str, source: Source) -> None:
     """Register an app's function that returns its bookings of given rooms within a period."""
-    _SOURCES[name] = source
+    _SOURCES.add(name, source)
 
 
 def rooms(day: date) -> QuerySet[Facility]:

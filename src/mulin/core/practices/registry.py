@@ -7,6 +7,8 @@ from functools import cache
 
 from django.utils.functional import Promise
 
+from mulin.core.registry import Registry
+
 
 @dataclass(frozen=True)
 class Practice:
@@ -39,12 +41,13 @@ class Practice:
     at_start: bool = False
 
 
-_PRACTICES: dict[str, Practice] = {}
+_PRACTICES: Registry[str, Practice] = Registry()
 
 
 def register(*added: Practice) -> None:
     """Register switchable features, replacing any of the same code."""
-    _PRACTICES.update({practice.code: practice for practice in added})
+    for practice in added:
+        _PRACTICES.add(practice.code, practice)
     find_owner.cache_clear()
 
 

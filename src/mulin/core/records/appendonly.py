@@ -18,9 +18,11 @@ from django.db import connections, models
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.utils import DEFAULT_DB_ALIAS
 
+from mulin.core.registry import Registry
+
 MESSAGE = "the register only grows"
-_protected: list[type[models.Model]] = []
-_gone: dict[str, str] = {}  # table -> table of its tombstones
+_protected: Registry[type[models.Model], str] = Registry()  # model -> its table
+_gone: Registry[str, str] = Registry()  # table -> table of its tombstones
 
 
 @dataclass(frozen=True)
@@ -32,30 +34,28 @@ class Locks:
     take: Callable[[str], list[str]]
 
 
-_brought: list[Locks] = []
+_brought: Registry[str, Locks] = Registry()
 
 
-def bring(locks: Locks) -> None:
+def register_custom_triggers(locks: Locks) -> None:
     """Register an append-only table that has triggers of its own."""
-    if locks.table not in {one.table for one in _brought}:
-        _brought.append(locks)
+    _brought.add(locks.table, locks)
 
 
-def protect(model: type[models.Model], *, gone: type[models.Model] | None = None) -> None:
+def register_append_only_model(model: type[models.Model], *, gone: type[models.Model] | None = None) -> None:
     """Register a model whose rows are never updated, and deleted only if a tombstone of `gone` covers them."""
-    if model not in _protected:
-        _protected.append(model)
+    _protected.add(model, model._meta.db_table)  # noqa: SLF001 - Django's documented options
     if gone is not None:
-        _gone[model._meta.db_table] = gone._meta.db_table  # noqa: SLF001 - Django's documented options
+        _gone.add(_protected[model], gone._meta.db_table)  # noqa: SLF001 - Django's documented options
 
 
 def _plain() -> list[str]:
-    return [model._meta.db_table for model in _protected]  # noqa: SLF001 - Django's documented options
+    return list(_protected.values())
 
 
 def tables() -> list[str]:
     """The protected tables."""
-    return [*_plain(), *(one.table for one in _brought)]
+    return [*_plain(), *_brought]
 
 
 def _stands_for(table: str) -> str:
@@ -125,7 +125,7 @@ def install(using: str = DEFAULT_DB_ALIAS) -> None:
             if table in existing and _gone.get(table, table) in existing:
                 for statement in _statements(connection, table):
                     cursor.execute(statement)
-        for one in _brought:
+        for one in _brought.values():
             if one.table in existing:
                 for statement in one.put(connection.vendor):
                     cursor.execute(statement)
@@ -141,7 +141,7 @@ def remove(using: str = DEFAULT_DB_ALIAS) -> None:
                 for name in trigger_names(connection, table):
                     on = "" if connection.vendor == "sqlite" else f" ON {table}"
                     cursor.execute(f"DROP TRIGGER IF EXISTS {name}{on}")
-        for one in _brought:
+        for one in _brought.values():
             if one.table in existing:
                 for statement in one.take(connection.vendor):
                     cursor.execute(statement)
@@ -160,7 +160,7 @@ def missing(using: str = DEFAULT_DB_ALIAS) -> list[str]:
         cursor.execute(query)
         present = {row[0] for row in cursor.fetchall()}
     wanted = [name for table in _plain() for name in trigger_names(connection, table)]
-    for one in _brought:
+    for one in _brought.values():
         wanted += re.findall(r"CREATE TRIGGER (\w+)", "\n".join(one.put(connection.vendor)))
     return [name for name in wanted if name not in present]
 

@@ -28,9 +28,9 @@ class RecordsConfig(AppConfig):
         )
         from mulin.core.records.search import rebuilding  # noqa: PLC0415
 
-        appendonly.protect(models.Entry)
-        appendonly.protect(models.Day)
-        appendonly.protect(models.Measured)
+        appendonly.register_append_only_model(models.Entry)
+        appendonly.register_append_only_model(models.Day)
+        appendonly.register_append_only_model(models.Measured)
         gate.register(models.Thread, policies.ThreadPolicy())
         gate.register(models.Attachment, policies.AttachmentPolicy())
         gate.register(models.Money, policies.MoneyPolicy())

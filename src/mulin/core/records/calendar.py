@@ -22,6 +22,7 @@ from mulin.core.records.holidays import NOTICES
 from mulin.core.records.models import CalendarDay
 from mulin.core.records.workdays import Calendar
 from mulin.core.refusals import Refusal
+from mulin.core.registry import Registry
 
 VERB = "rules.set"
 KEY, SECONDS = "mulin.working-calendar", 60
@@ -36,8 +37,17 @@ class MovedDay(NamedTuple):
     becomes: date
 
 
-# Each gives the days that the next tick will move, by the calendar as it stands.
-movers: list[Callable[[datetime], Iterable[MovedDay]]] = []
+_moved_day_sources: Registry[str, Callable[[datetime], Iterable[MovedDay]]] = Registry()
+
+
+def register_moved_day_source(name: str, source: Callable[[datetime], Iterable[MovedDay]]) -> None:
+    """Register an app's function that lists the dates which the next tick will move, by the calendar as it stands."""
+    _moved_day_sources.add(name, source)
+
+
+def collect_moved_days(now: datetime) -> list[MovedDay]:
+    """Return the dates of every app that the next tick will move."""
+    return [day for source in _moved_day_sources.values() for day in source(now)]
 
 
 @dataclass(frozen=True)

@@ -120,7 +120,7 @@ def _decoded(data: bytes) -> str:
 
 def _describe_moves(now: datetime) -> str:
     """Describe the loans whose dates the calendar moves, by station and day; "" if there are none."""
-    moves, today = Counter(one for list_moves in calendar.movers for one in list_moves(now)), local_day(now)
+    moves, today = Counter(calendar.collect_moved_days(now)), local_day(now)
     lines = [
         f"{one.where} {short_day(one.was, today)} → {short_day(one.becomes, today)} × {count}"
         for one, count in sorted(moves.items())

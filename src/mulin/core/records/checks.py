@@ -19,6 +19,7 @@ from mulin.core.records.models import Chain, Day, Entry, Sealed, SealKey, Thread
 from mulin.core.records.sealed import mac
 from mulin.core.records.writing import REGISTER, body
 from mulin.core.refusals import Refusal
+from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
@@ -39,22 +40,22 @@ class Check:
     notes: Callable[[], Iterable[Finding]] = tuple
 
 
-_checks: list[Check] = []
+_checks: Registry[str, Check] = Registry()
 
 
 def register(check: Check) -> None:
     """Register an integrity check, replacing one of the same name."""
-    _checks[:] = [other for other in _checks if other.name != check.name] + [check]
+    _checks.add(check.name, check)
 
 
 def all_checks() -> list[Check]:
     """Every check there is."""
-    return list(_checks)
+    return list(_checks.values())
 
 
 def findings(progress: Callable[[str, int, int], None] | None = None) -> Iterator[Finding]:
     """Run every integrity check and yield its findings; `progress` receives (check, done, total)."""
-    for check in _checks:
+    for check in _checks.values():
         size, done = check.size(), 0
         for step in check.run():
             if isinstance(step, Finding):
@@ -67,7 +68,7 @@ def findings(progress: Callable[[str, int, int], None] | None = None) -> Iterato
 
 def notes() -> list[Finding]:
     """Return the notes of every integrity check."""
-    return [note for check in _checks for note in check.notes()]
+    return [note for check in _checks.values() for note in check.notes()]
 
 
 def compared(where: str, differences: Iterator[str], *, part: str = "") -> Iterator[int | Finding]:

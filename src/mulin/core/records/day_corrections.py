@@ -29,6 +29,7 @@ from mulin.core.records.locking import locked_or_404
 from mulin.core.records.models import DayCorrection, Thread
 from mulin.core.records.writing import DAY_CORRECTED, Line, Writer, writing
 from mulin.core.refusals import Changed, Refusal, need
+from mulin.core.registry import Registry
 
 Text = str | Promise
 FIRST_YEAR = 1900
@@ -81,12 +82,12 @@ class Source:
     shown_on: Callable[[Any], Model] | None = None
 
 
-_sources: dict[type[Model], Source] = {}
+_sources: Registry[type[Model], Source] = Registry()
 
 
 def register(model: type[Model], source: Source) -> None:
     """Register the correctable dates of a model."""
-    _sources[model] = source
+    _sources.add(model, source)
 
 
 def find_source(row: Model) -> Source | None:

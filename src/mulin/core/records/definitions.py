@@ -19,6 +19,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.core.records.days import end_of, midnight
+from mulin.core.registry import Registry
 
 Text = str | Promise
 T = TypeVar("T")
@@ -172,13 +173,13 @@ class Definition:
     starts_on: date = date.min
 
 
-_versions: dict[str, dict[int, Definition]] = {}
+_versions: Registry[str, dict[int, Definition]] = Registry()
 
 
 def register(*definitions: Definition) -> None:
     """Register indicator definitions, replacing any of the same key and version."""
     for one in definitions:
-        _versions.setdefault(one.key, {})[one.version] = one
+        _versions.add(one.key, {**_versions.get(one.key, {}), one.version: one})
 
 
 def holding(month: date) -> list[Definition]:

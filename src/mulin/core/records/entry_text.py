@@ -8,30 +8,31 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from mulin.core.records.writing import Line
+from mulin.core.registry import Registry
 
 PASSER_BY = "passer-by"
 WITHOUT_SLIP = frozenset({"heard", "slip_issued"})  # the slip comes of these
 
 Teller = Callable[[Line], tuple[str, str]]
-_tellers: dict[str, Teller] = {}
-_of_any_thread: dict[str, Teller] = {}
-_residents: dict[str, str | Promise] = {}
+_tellers: Registry[str, Teller] = Registry()
+_of_any_thread: Registry[str, Teller] = Registry()
+_residents: Registry[str, str | Promise] = Registry()
 
 
 def register(kinds: Iterable[str], teller: Teller) -> None:
     """Register the function that gives a sentence and detail text for the entries of these kinds of thread."""
     for kind in kinds:
-        _tellers[kind] = teller
+        _tellers.add(kind, teller)
 
 
 def register_verb(verb: str, teller: Teller) -> None:
     """Register the function that describes an entry type which can occur on any kind of thread."""
-    _of_any_thread[verb] = teller
+    _of_any_thread.add(verb, teller)
 
 
-def call_residents(kind: str, name: str | Promise) -> None:
+def register_resident_label(kind: str, name: str | Promise) -> None:
     """Register the label for a resident who writes on this kind of thread, in place of "reporter"."""
-    _residents[kind] = name
+    _residents.add(kind, name)
 
 
 def resident(line: Line, kind: str = "") -> str:

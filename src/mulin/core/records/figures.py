@@ -15,6 +15,7 @@ from django.db.models import QuerySet
 from django.utils.functional import Promise
 
 from mulin.core.records.models import Thread
+from mulin.core.registry import Registry
 
 Text = str | Promise
 
@@ -42,12 +43,12 @@ class Figure:
     against: Figure | None = None
 
 
-_figures: dict[str, Figure] = {}
+_figures: Registry[str, Figure] = Registry()
 
 
 def register(figure: Figure) -> None:
     """Register a quotable statistic, replacing one of the same key."""
-    _figures[figure.key] = figure
+    _figures.add(figure.key, figure)
 
 
 def every() -> list[Figure]:

@@ -22,6 +22,7 @@ from mulin.core.gate import Viewer
 from mulin.core.practices.registry import find_owner
 from mulin.core.practices.state import Switches, get_switches
 from mulin.core.records.days import local_day
+from mulin.core.registry import DeprecatedList, Registry
 
 Column = str | Expression
 
@@ -141,13 +142,22 @@ class Recusal:
     sign: Sign | None = None  # deprecated and ignored
 
 
-_KINDS: dict[str, Kind] = {}
-recusals: list[Recusal] = []
+_KINDS: Registry[str, Kind] = Registry()
+_recusals: Registry[str, Recusal] = Registry()
 
 
 def register(*kinds: Kind) -> None:
     """Register task types."""
-    _KINDS.update({kind.name: kind for kind in kinds})
+    for kind in kinds:
+        _KINDS.add(kind.name, kind)
+
+
+def register_recusal(name: str, recusal: Recusal) -> None:
+    """Register a conflict of interest that withholds tasks from a party to them."""
+    _recusals.add(name, recusal)
+
+
+recusals = DeprecatedList(register_recusal)
 
 
 def kinds() -> list[Kind]:
@@ -236,7 +246,7 @@ def _find_recused_keys(viewer: Viewer, verbs: set[str]) -> set[tuple[str, str]]:
     """Return the permission and key of each task that the viewer must leave to colleagues."""
     return {
         (recusal.verb, key)
-        for recusal in recusals
+        for recusal in _recusals.values()
         if recusal.verb in verbs
         for key in recusal.rows(viewer).values_list(Cast(recusal.key, TextField()), flat=True)
     }

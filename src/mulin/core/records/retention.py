@@ -27,6 +27,7 @@ from mulin.core.gate import Viewer
 from mulin.core.records.days import local_day
 from mulin.core.records.models import RetentionRule
 from mulin.core.refusals import Refusal
+from mulin.core.registry import Registry
 
 BATCH = 200
 YEAR = 365.25
@@ -112,7 +113,7 @@ class Period:
         return bool(self.kept.exempt) and self.days < self.kept.days
 
 
-_kept: dict[str, Kept] = {}
+_kept: Registry[str, Kept] = Registry()
 
 
 def register(kept: Kept) -> None:
@@ -126,7 +127,7 @@ def register(kept: Kept) -> None:
     """
     if kept.days < kept.floor:
         raise ValueError(f"{kept.name}: {kept.days} days are fewer than the floor of {kept.floor}")
-    _kept[kept.name] = kept
+    _kept.add(kept.name, kept)
 
 
 def every() -> list[Kept]:

@@ -12,14 +12,14 @@ from typing import Any
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Sealed, SealKey, Thread
 from mulin.core.records.writing import writing
+from mulin.core.registry import Registry
 
-_listeners: list[Callable[[Sealed], None]] = []
+_listeners: Registry[object, Callable[[Sealed], None]] = Registry()
 
 
-def listen(heard: Callable[[Sealed], None]) -> None:
+def register_erasure_listener(heard: Callable[[Sealed], None]) -> None:
     """Register a function to call, in the same transaction, with each sealed text that is erased."""
-    if heard not in _listeners:
-        _listeners.append(heard)
+    _listeners.add(heard, heard)
 
 
 def mac(key: bytes, text: str) -> str:
@@ -39,7 +39,7 @@ def shred(row: Sealed, *, now: datetime) -> None:
     SealKey.objects.filter(sealed=row).delete()
     row.text, row.shredded_at = "", now
     row.save(update_fields=["text", "shredded_at"])
-    for heard in _listeners:
+    for heard in _listeners.values():
         heard(row)
 
 

@@ -24,6 +24,7 @@ from mulin.core.access.actions.keys import note_use
 from mulin.core.access.limits import address_of
 from mulin.core.access.queries import key_by_token
 from mulin.core.pages import page
+from mulin.core.registry import Registry
 
 A_MINUTE = 300  # questions of one address to one server process
 _WHOLE = re.compile(r"0|[1-9][0-9]{0,14}")
@@ -78,7 +79,7 @@ class Endpoint:
     body: Schema | None = None
 
 
-ENDPOINTS: dict[str, Endpoint] = {}
+_endpoints: Registry[str, Endpoint] = Registry()
 LANG = Parameter("lang", "Language of the texts.", {"enum": [code for code, _name in settings.LANGUAGES]})
 
 
@@ -160,6 +161,11 @@ def limited(request: HttpRequest, now: datetime) -> HttpResponse | None:
     return opened(response)
 
 
+def list_endpoints() -> list[Endpoint]:
+    """Return the API endpoints in the order of their declaration."""
+    return list(_endpoints.values())
+
+
 def endpoint(
     path: str,
     *,
@@ -174,7 +180,7 @@ def endpoint(
 
     def wrap(work: Work) -> Callable[..., HttpResponse]:
         declared = Endpoint(path, name, summary, (*parameters, LANG), schema, work, scope, body)
-        ENDPOINTS[name] = declared
+        _endpoints.add(name, declared)
 
         @wraps(work)
         def view(request: HttpRequest, **given: str) -> HttpResponse:

@@ -13,7 +13,7 @@ from mulin.apps.voice.views.open311 import described
 from mulin.core.pages import Request, page
 from mulin.core.places.queries import street
 from mulin.portal.api import shapes
-from mulin.portal.api.declaring import A_MINUTE, ENDPOINTS, Endpoint, Parameter, opened
+from mulin.portal.api.declaring import A_MINUTE, Endpoint, Parameter, list_endpoints, opened
 
 Schema = dict[str, Any]
 DISTRICT_KEY = {"type": "http", "scheme": "bearer", "description": "A key that the street has issued to its district."}
@@ -60,7 +60,7 @@ def _operation(endpoint: Endpoint) -> Schema:
 
 def document() -> Schema:
     """Return the OpenAPI document of the whole API."""
-    paths: Schema = {one.path: {"post" if one.body else "get": _operation(one)} for one in ENDPOINTS.values()}
+    paths: Schema = {one.path: {"post" if one.body else "get": _operation(one)} for one in list_endpoints()}
     paths["/api/v1/matters.csv"] = {
         "get": {
             "operationId": "matters_csv",
@@ -98,6 +98,6 @@ def openapi(request: Request) -> HttpResponse:  # noqa: ARG001
 @page(everybody=True)
 def about(request: Request) -> HttpResponse:
     """Show the page that describes the public API endpoints."""
-    public = [one for one in ENDPOINTS.values() if not one.scope]
+    public = [one for one in list_endpoints() if not one.scope]
     context = {"endpoints": public, "a_minute": A_MINUTE, "street": street()}
     return render(request, "portal/api.html", context)

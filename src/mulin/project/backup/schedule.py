@@ -89,4 +89,6 @@ def register() -> None:
         asked = status.plan().on
     except Unusable:
         asked = True  # the job itself fails, and says which setting cannot be read
-    nightly.HOURS[:] = [pair for pair in nightly.HOURS if pair[1] not in {BACKUP, DRILL}] + (HOURS if asked else [])
+    if asked:
+        for hour, kind in HOURS:
+            nightly.register_hour(kind, hour)

@@ -15,7 +15,7 @@ class DistrictConfig(AppConfig):
         from mulin.core.records import appendonly  # noqa: PLC0415
         from mulin.project.district import entry_text, models, owed, policies, reading  # noqa: PLC0415
 
-        appendonly.protect(models.WitnessedCode)
+        appendonly.register_append_only_model(models.WitnessedCode)
         policies.register()
         entry_text.register()
         owed.register()

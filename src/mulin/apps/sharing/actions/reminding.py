@@ -236,5 +236,5 @@ def _word_kept(rows: Sequence[Loan]) -> list[personal.Note]:
 
 def register() -> None:
     """Register the reminder for rewording on delivery, and the calendar's preview of loans it would move."""
-    calendar.movers.append(list_moved_days)
+    calendar.register_moved_day_source("sharing", list_moved_days)
     kinds.register(kinds.Kind(DUE, reword=_reword))

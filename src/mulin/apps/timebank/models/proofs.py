@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from mulin.apps.timebank.models.helps import Service
-from mulin.core.people.models import Proof
+from mulin.core.people.models import Proof, register_service_labels
 
 __all__ = ["Proof"]
 
-Proof.SERVICES.update(Service.choices)
+register_service_labels(Service.choices)

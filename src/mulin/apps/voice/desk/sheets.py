@@ -35,16 +35,17 @@ from mulin.core.records import qr_reading
 from mulin.core.records.days import local_day
 from mulin.core.records.numbering import parse
 from mulin.core.refusals import Refusal
+from mulin.core.registry import Registry
 from mulin.core.submit import status, submit
 
 SHOWN = 20
 Reader = Callable[[Request, str], HttpResponse | None]
-_readers: dict[str, Reader] = {}
+_readers: Registry[str, Reader] = Registry()
 
 
 def register(app: str, reader: Reader) -> None:
     """Register a reader for the codes on another app's forms; it redirects to their page or returns None."""
-    _readers[app] = reader
+    _readers.add(app, reader)
 
 
 def _code_in(form: CodeForm) -> str:

@@ -19,24 +19,25 @@ from mulin.core.people.models import Merge, Person
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal, need
+from mulin.core.registry import Registry
 
 if TYPE_CHECKING:
     from mulin.core.meetings.actions.transition import MeetingTransaction
 
 BY_OFFICE = {"delegates": (Kind.COMMITTEE, Capacity.COMMITTEE), "supervisors": (Kind.SUPERVISORS, Capacity.SUPERVISOR)}
 EX_OFFICIO = (Capacity.COMMITTEE, Capacity.SUPERVISOR, Capacity.STAKEHOLDER)  # wherever they live
-_rolls: dict[str, tuple[str, Callable[[str, date], list[Member]]]] = {}
-_households: dict[str, Callable[[str, date, Member, Member], bool]] = {}
+_rolls: Registry[str, tuple[str, Callable[[str, date], list[Member]]]] = Registry()
+_households: Registry[str, Callable[[str, date, Member, Member], bool]] = Registry()
 
 
 def register_households(name: str, together: Callable[[str, date, Member, Member], bool]) -> None:
     """Register an app's test of whether two of a convenor's members are one household, wherever they live."""
-    _households[name] = together
+    _households.add(name, together)
 
 
 def register_roll(eligible: str, capacity: str, members: Callable[[str, date], list[Member]]) -> None:
     """Register an app's function that lists a meeting's entitled members, given convenor uuid and date."""
-    _rolls[eligible] = capacity, members
+    _rolls.add(eligible, (capacity, members))
 
 
 class NoVote(Refusal):

@@ -13,14 +13,15 @@ from django.db.models.functions import Coalesce
 
 from mulin.core import gate
 from mulin.core.meetings.models import AgendaItem, Meeting
+from mulin.core.registry import Registry
 
 Posting = Callable[[Collection[str]], Subquery]
-_postings: dict[str, Posting] = {}
+_postings: Registry[str, Posting] = Registry()
 
 
 def register(name: str, posting: Posting) -> None:
     """Register an app's subquery for the last day on which a meeting has something posted about given numbers."""
-    _postings[name] = posting
+    _postings.add(name, posting)
 
 
 def about(numbers: Collection[str], *, today: date) -> list[Meeting]:

@@ -5,7 +5,7 @@ Only `step` and `fold` know which event may follow which. An action checks befor
 """
 
 from mulin.core.meetings.rules.calling import LATEST, OLDEST
-from mulin.core.meetings.rules.claims import claim, claimed
+from mulin.core.meetings.rules.claims import claimed, register_event_types
 from mulin.core.meetings.rules.meeting import fold, step
 from mulin.core.meetings.rules.presence import (
     Headcount,
@@ -67,7 +67,6 @@ __all__ = [
     "Tally",
     "Verdict",
     "check",
-    "claim",
     "claimed",
     "counts",
     "days_short",
@@ -82,6 +81,7 @@ __all__ = [
     "passed",
     "present_at",
     "quorum_at",
+    "register_event_types",
     "step",
     "voters",
     "why",

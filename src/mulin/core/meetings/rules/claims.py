@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-_claimed: dict[str, str] = {}
-OWN: set[str] = set()  # the verbs of the meeting itself
+from mulin.core.registry import Registry
+
+MEETING = "the meeting itself"  # the owner of the event types that the meeting folds
+_claimed: Registry[str, str] = Registry()
 
 
-def claim(verbs: Iterable[str], app: str) -> None:
+def register_event_types(verbs: Iterable[str], app: str) -> None:
     """Reserve event types on meeting threads for an app, in `AppConfig.ready`; repeating it has no effect.
 
     Raises
@@ -17,12 +19,12 @@ def claim(verbs: Iterable[str], app: str) -> None:
         A verb is the meeting's own, or another app has it.
     """
     for verb in verbs:
-        if verb in OWN or _claimed.get(verb, app) != app:
-            message = f"{verb} is taken by {_claimed.get(verb, 'the meeting itself')}"
+        if _claimed.get(verb, app) != app:
+            message = f"{verb} is taken by {_claimed[verb]}"
             raise ValueError(message)
-        _claimed[verb] = app
+        _claimed.add(verb, app)
 
 
 def claimed() -> Mapping[str, str]:
     """Return the event types reserved on meeting threads, each with its app."""
-    return dict(_claimed)
+    return {verb: app for verb, app in _claimed.items() if app != MEETING}

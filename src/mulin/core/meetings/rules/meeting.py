@@ -47,7 +47,7 @@ _STEPS: dict[str, Callable[[Any, Said], Meeting]] = {
     "annotated": ending.annotated,
     "redacted": ending.forgotten,
 }
-claims.OWN.update(_STEPS)
+claims.register_event_types(_STEPS, claims.MEETING)
 
 
 def step(state: Meeting | None, said: Said) -> Meeting:

@@ -52,7 +52,7 @@ def procedures(request: Request) -> HttpResponse:
     found = courses(queries.procedures(today, path))
     groups = [(course, [(one, in_short(one)) for one in steps]) for course, steps in found]
     others = [
-        (kind, [(one, kind.in_short(one)) for one in of_app(kind, today, path)]) for kind in kinds.OF_APPS.values()
+        (kind, [(one, kind.in_short(one)) for one in of_app(kind, today, path)]) for kind in kinds.list_app_kinds()
     ]
     if _keeps_rules(request):
         return list_procedures(request, groups, others, place)

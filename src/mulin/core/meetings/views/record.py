@@ -22,6 +22,7 @@ from mulin.core.meetings.views.history import MEETING_HEADINGS, Heading, build_h
 from mulin.core.meetings.views.listing import TITLE, build_status_cell
 from mulin.core.pages import Request, page
 from mulin.core.records.days import local_day
+from mulin.core.registry import Registry
 from mulin.core.retelling import retold
 from mulin.core.workbench import Action, Link, Record, Subject, build_due_cell, serve_record
 
@@ -51,12 +52,12 @@ class Extension:
     headings: Mapping[str, Heading] = field(default_factory=dict)
 
 
-_extenders: dict[str, Callable[[Request, Meeting], Extension]] = {}
+_extenders: Registry[str, Callable[[Request, Meeting], Extension]] = Registry()
 
 
 def register(name: str, extend: Callable[[Request, Meeting], Extension]) -> None:
     """Register an app's function that adds to the staff record of every meeting."""
-    _extenders[name] = extend
+    _extenders.add(name, extend)
 
 
 def link_to(row: Meeting) -> Link:

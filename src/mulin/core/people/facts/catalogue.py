@@ -21,6 +21,7 @@ from mulin.core.places.normal import name_key, tidy
 from mulin.core.places.queries import community_path
 from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
+from mulin.core.registry import Registry
 from mulin.core.workbench.action_pages import Text
 
 Value = str | int | bool | date | None  # None is unknown: neither no nor nought
@@ -193,18 +194,19 @@ class Fact:
         return str(next((choice.label for choice in self.choices if choice.code == value), value))
 
 
-_facts: dict[str, Fact] = {}
-_sources: dict[str, Callable[[], Iterable[Fact]]] = {}
+_facts: Registry[str, Fact] = Registry()
+_sources: Registry[str, Callable[[], Iterable[Fact]]] = Registry()
 
 
 def register(*facts: Fact) -> None:
     """Register resident facts; call this in `AppConfig.ready`."""
-    _facts.update({fact.key: fact for fact in facts})
+    for fact in facts:
+        _facts.add(fact.key, fact)
 
 
 def register_source(prefix: str, source: Callable[[], Iterable[Fact]]) -> None:
     """Register a function that builds facts from database rows; their keys begin with the prefix and a dot."""
-    _sources[prefix] = source
+    _sources.add(prefix, source)
 
 
 def list_facts(viewer: Viewer, path: str = "") -> list[Fact]:

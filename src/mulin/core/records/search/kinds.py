@@ -13,6 +13,8 @@ from typing import NamedTuple
 
 from django.utils.functional import Promise
 
+from mulin.core.registry import Registry
+
 ROOM = 1 << 40  # keys of one kind
 KINDS = 1 << 22
 
@@ -48,7 +50,7 @@ class Kind:
     columns: Sequence[str] = ()
 
 
-_kinds: dict[str, Kind] = {}
+_kinds: Registry[str, Kind] = Registry()
 
 
 def first(kind: str) -> int:
@@ -72,7 +74,7 @@ def register(kind: Kind) -> None:
     """
     if any(first(other) == first(kind.name) for other in _kinds if other != kind.name):
         raise ValueError(kind.name)
-    _kinds[kind.name] = kind
+    _kinds.add(kind.name, kind)
 
 
 def every() -> list[Kind]:

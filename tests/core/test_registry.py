@@ -1,0 +1,84 @@
+"""The rules that every registration point shares."""
+
+from __future__ import annotations
+
+import sys
+from contextlib import ExitStack
+
+import pytest
+from django.apps import apps
+
+from mulin.core import pdf_response
+from mulin.core.meetings import beforehand
+from mulin.core.meetings.actions import transition
+from mulin.core.people import entry_text, search
+from mulin.core.records import owed
+from mulin.core.registry import Registry
+
+
+@pytest.fixture
+def registry() -> Registry[str, int]:
+    made: Registry[str, int] = Registry()
+    made.add("voice", 1)
+    made.add("care", 2)
+    return made
+
+
+def test_items_are_read_in_the_order_of_registration(registry: Registry[str, int]) -> None:
+    assert (list(registry), list(registry.values()), len(registry)) == (["voice", "care"], [1, 2], 2)
+    assert (registry["care"], registry.get("press"), "press" in registry) == (2, None, False)
+
+
+def test_a_repeated_key_replaces_its_item_in_place(registry: Registry[str, int]) -> None:
+    registry.add("voice", 3)
+    assert list(registry.items()) == [("voice", 3), ("care", 2)]
+
+
+def test_an_override_ends_with_its_block_even_after_an_error(registry: Registry[str, int]) -> None:
+    with registry.override({"press": 3, "voice": 4}):
+        registry.add("diary", 5)
+        with pytest.raises(KeyError, match="voice"), registry.override({"sheets": 6}, clear=True):
+            registry["voice"]
+        assert list(registry.items()) == [("voice", 4), ("care", 2), ("press", 3), ("diary", 5)]
+    assert list(registry.items()) == [("voice", 1), ("care", 2)]
+
+
+def test_running_ready_again_adds_nothing_and_keeps_the_order() -> None:
+    modules = [module for name, module in list(sys.modules.items()) if name.startswith("mulin.")]
+    registries = [one for module in modules for one in vars(module).values() if type(one) is Registry]
+
+    def list_keys() -> list[list[tuple[object, int]]]:
+        """Count a tuple's length too, for the handlers of an event."""
+        return [[(key, len(item) if type(item) is tuple else 1) for key, item in one.items()] for one in registries]
+
+    before = list_keys()
+    assert len(before) > 60
+    with ExitStack() as stack:
+        for one in registries:
+            stack.enter_context(one.override())
+        for config in apps.get_app_configs():
+            if config.name.startswith("mulin."):
+                config.ready()
+        assert list_keys() == before
+
+
+@pytest.mark.parametrize(
+    ("former_list", "target", "register"),
+    [
+        (owed.recusals, owed._recusals, owed.register_recusal),
+        (transition.guards, transition._guards, transition.register_guard),
+        (beforehand.sources, beforehand._sources, beforehand.register),
+        (pdf_response.sees_badly, pdf_response._large_print_checks, pdf_response.register_large_print_check),
+        (search.by_paper, search._number_lookups, search.register_number_lookup),
+        (search.by_phone, search._phone_lookups, search.register_phone_lookup),
+        (entry_text.named_by, entry_text._name_lookups, entry_text.register_name_lookup),
+    ],
+)
+def test_appending_to_a_former_list_registers_with_a_warning(former_list, target, register) -> None:
+    before, first, second = list(target.values()), object(), object()
+    with target.override():
+        for item in (first, second, first):
+            with pytest.deprecated_call(match=rf"call {register.__module__}\.{register.__name__}\(name") as caught:
+                former_list.append(item)
+        assert list(target.values()) == [*before, first, second]
+    assert caught[0].filename == __file__
