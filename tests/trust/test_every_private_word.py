@@ -26,9 +26,9 @@ from mulin.apps.care.models import Emergency, Pair, Visit
 from mulin.apps.culture.models import SignUp
 from mulin.apps.sharing.models import Loan
 from mulin.apps.timebank.models import Help
-from mulin.apps.voice.actions.photos import HERS
 from mulin.apps.voice.models import Matter, Petition, Voice
 from mulin.apps.voice.queries.petitions import sealed_in
+from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate
 from mulin.core.access import actions as access
 from mulin.core.access.backend import LoginBackend
@@ -114,7 +114,9 @@ def may_read(row: Any, viewer: Viewer) -> bool:
     label, model = row._meta.label, type(row)
     if label == "records.Sealed":
         return any(may_read(owner, viewer) for owner in _sealed_by(row))
-    if label == "records.Attachment" and row.role in HERS:  # what somebody sent with her words is seen with them
+    if (
+        label == "records.Attachment" and row.role in RESIDENT_PHOTO_ROLES
+    ):  # what somebody sent with her words is seen with them
         return may_read(row.thread.voice, viewer)
     if label in THROUGH:
         return may_read(getattr(row, THROUGH[label]), viewer)

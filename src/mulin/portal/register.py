@@ -11,8 +11,8 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.voice.actions.photos import HERS
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.canon import read_code
 from mulin.core import gate, storage
 from mulin.core.access.naming import names
@@ -111,7 +111,9 @@ def photo(request: Request, uuid: str) -> HttpResponse:
     response = HttpResponse(data, content_type=row.content_type)
     if row.content_type != "image/jpeg":
         speaker = uuids_in(Voice.objects.filter(thread=row.thread_id), "speaker__uuid")
-        discloses = Disclosure(speaker, "words", gettext_noop("下载交来的文件")) if row.role in HERS else NOBODY
+        discloses = (
+            Disclosure(speaker, "words", gettext_noop("下载交来的文件")) if row.role in RESIDENT_PHOTO_ROLES else NOBODY
+        )
         as_download(response, f"{row.uuid}.pdf", discloses=discloses)
     public = row.audience == Attachment.PUBLIC and row.thread.public
     response["Cache-Control"] = "private, max-age=86400" if public else "private, no-store"  # it may be taken back

@@ -11,10 +11,11 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice import personal_data
-from mulin.apps.voice.actions import intake, judging, recordings
+from mulin.apps.voice.actions import intake, judging
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.alike import alike
+from mulin.apps.voice.rules.attachment_roles import REPORT_RECORDING
 from mulin.core.access.models import Look
 from mulin.core.jobs.running import run_one
 from mulin.core.records import attachments, checks, sound
@@ -175,7 +176,7 @@ def test_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path
     number, name = slip.voice.thread.number, Attachment.objects.get().uuid
     opened(world, number)
     run_jobs()
-    row, (file,) = Attachment.objects.get(role=recordings.SAID), list_files()
+    row, (file,) = Attachment.objects.get(role=REPORT_RECORDING), list_files()
     assert (row.uuid, row.content_type, file.read_bytes()[4:8]) == (name, "audio/mp4", b"ftyp")
     assert row.sha256 in Entry.objects.get(verb="recording_converted").payload
     assert list(checks.findings()) == []

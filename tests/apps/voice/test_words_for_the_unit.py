@@ -11,9 +11,10 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice.actions import answering, intake, judging, matters, whereabouts
-from mulin.apps.voice.actions.photos import HERS, Photo
+from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.whereabouts import Where
 from mulin.apps.voice.models import Commitment, Correction, Evaluation, Matter, Voice
+from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core.records import checks
 from mulin.core.records.days import local_day
 from mulin.core.records.models import Attachment, Entry
@@ -95,9 +96,9 @@ def test_a_speaker_takes_her_photos_and_words_along(world: World) -> None:
     number = slip.voice.thread.number
     opened(world, number)
     assert "三幢二楼" in unit_page(world, number)
-    assert Attachment.objects.filter(role__in=HERS).count() == 3
+    assert Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).count() == 3
     intake.withdraw(number=number, by=holder_of(slip), now=later(hours=2), forget=True)
-    assert not Attachment.objects.filter(role__in=HERS).exists()
+    assert not Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).exists()
     assert "三幢二楼" not in unit_page(world, number)
     assert list(checks.findings()) == []
 

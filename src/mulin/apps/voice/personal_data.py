@@ -17,10 +17,11 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions import recordings, speakers
-from mulin.apps.voice.actions.photos import HERS, drop_hers
+from mulin.apps.voice.actions import speakers
+from mulin.apps.voice.actions.photos import drop_hers
 from mulin.apps.voice.actions.whereabouts import forget_where
 from mulin.apps.voice.models import CallRequest, Evaluation, Petition, Posted, Voice, VoiceLink, WeChatLink
+from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.petition import LETTERS
 from mulin.apps.voice.wechat.links import describe_links, list_links_of
@@ -190,11 +191,11 @@ def _lines(person: Person) -> Iterator[Row]:
 
 def _sent(voice: Voice, number: str) -> Iterator[Row]:
     """Yield a row for each photo and recording sent with a voice, and for its Open311 data."""
-    photos = (row for row in voice.thread.attachments.all() if row.role in HERS)
+    photos = (row for row in voice.thread.attachments.all() if row.role in RESIDENT_PHOTO_ROLES)
     for photo in sorted(photos, key=lambda row: row.pk):
         yield Row(photo.at, _("一起交来的照片"), photo.caption or photo.content_type, number)
     for row in sorted(voice.thread.attachments.all(), key=lambda row: row.pk):
-        if row.role in recordings.ROLES:
+        if row.role in RECORDING_ROLES:
             yield Row(row.at, _("录音"), _("凭回执或邻里卡打开这一条，可以听，也可以下载"), number)
     posted: Posted | None = getattr(voice, "posted", None)
     if posted is not None:

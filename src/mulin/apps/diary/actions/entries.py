@@ -21,12 +21,13 @@ from mulin.apps.diary import rules
 from mulin.apps.diary.actions.recordings import keep_recording
 from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryPhoto, DiaryRecording, DiaryThing, DiaryVoice, Way
 from mulin.apps.diary.search import DIARY
-from mulin.apps.voice.actions import intake, recordings
+from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.slips import Slip
 from mulin.apps.voice.actions.whereabouts import NOWHERE, Where, written
 from mulin.apps.voice.models import Channel, Kind, Voice
+from mulin.apps.voice.rules.attachment_roles import REPORT_RECORDING
 from mulin.apps.voice.rules.words import ALOUD
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -293,7 +294,7 @@ def draw(
             key=key,
         )
         if aloud and aloud.drawn_as_id is None:
-            recorded.update(drawn_as=slip.voice.thread.attachments.filter(role=recordings.SAID).first())
+            recorded.update(drawn_as=slip.voice.thread.attachments.filter(role=REPORT_RECORDING).first())
         DiaryVoice.objects.get_or_create(voice=slip.voice, defaults={"entry": entry, "at": now})
     return slip
 

@@ -8,11 +8,11 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import speakers
-from mulin.apps.voice.actions.recordings import JUDGED
 from mulin.apps.voice.actions.taking import refuse_gone, take_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries.staff import on_units_side
+from mulin.apps.voice.rules.attachment_roles import EVALUATION_RECORDING
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -60,7 +60,7 @@ def _take_out(judged: Evaluation, voice: Voice, writer: Writer) -> None:
         raise Refusal(_("这次评议不是您记的：请记的同事来改，或者请街道来改。"))
     comment = judged.comment
     judged.delete()
-    for row in voice.thread.attachments.filter(role=JUDGED, at=judged.at).select_related("thread"):
+    for row in voice.thread.attachments.filter(role=EVALUATION_RECORDING, at=judged.at).select_related("thread"):
         attachments.drop(row, by=writer.by, now=writer.now)
     if comment is not None and comment.shredded_at is None:
         writer.entry(voice.thread, "redacted", {"sealed": [str(comment.uuid)]}, on_behalf_of="")

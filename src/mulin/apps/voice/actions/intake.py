@@ -18,6 +18,7 @@ from mulin.apps.voice.actions.taking import for_whom, need_own, refuse_gone, tak
 from mulin.apps.voice.actions.whereabouts import LONGEST, NOWHERE, Where, forget_where
 from mulin.apps.voice.models import Channel, Correction, Kind, Posted, Voice, WeChatLink
 from mulin.apps.voice.queries.petitions import sealed_in
+from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, REPORT_RECORDING
 from mulin.apps.voice.rules.tickets import leave_out_caller
 from mulin.apps.voice.rules.words import ALOUD, fitting, name_report_aloud, tidy
 from mulin.core import gate
@@ -216,7 +217,7 @@ def record(
         slip = slips.issue(writer, voice, key=key) if with_slip else Slip(voice, "")
         idempotency.settle(key, thread.number)
         publish(VoiceHeard(thread.number, place.path, channel, now))
-        recordings.keep_recording(thread, aloud, role=recordings.SAID, now=now)
+        recordings.keep_recording(thread, aloud, role=REPORT_RECORDING, now=now)
     return slip
 
 
@@ -257,7 +258,7 @@ def correct(
         idempotency.settle(key, number)
         added = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
         search_index.refresh(search.VOICE, [voice.pk])
-        recordings.keep_recording(voice.thread, aloud, role=recordings.ADDED, now=now)
+        recordings.keep_recording(voice.thread, aloud, role=ADDITION_RECORDING, now=now)
         return added
 
 

@@ -20,6 +20,7 @@ from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, Voice
 from mulin.apps.voice.queries.staff import answers_for_it, on_units_side
 from mulin.apps.voice.queries.voices import known_better
 from mulin.apps.voice.rules import clock
+from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
 from mulin.apps.voice.rules.matter import JUDGING, MEETING_LEVEL, Outcome, Phase
 from mulin.apps.voice.rules.rounds import PAPER_DAYS, SAY_AGAIN_DAYS, Verdict, verdict
 from mulin.apps.voice.rules.words import ALOUD, fitting
@@ -154,7 +155,7 @@ def judge(
         transition.store_result(number)
         matter = transition.save_and_notify()
         # Stored last: a rollback after a refusal would leave the file behind.
-        recordings.keep_recording(row.thread, aloud, role=recordings.JUDGED, now=now)
+        recordings.keep_recording(row.thread, aloud, role=EVALUATION_RECORDING, now=now)
         return matter
 
 
@@ -280,7 +281,7 @@ def say_again(
         _reopen(transition)
         transition.store_result(number)
         matter = transition.save_and_notify()
-        recordings.keep_recording(row.thread, aloud, role=recordings.ADDED, now=now)
+        recordings.keep_recording(row.thread, aloud, role=ADDITION_RECORDING, now=now)
         return matter
 
 

@@ -9,15 +9,14 @@ from typing import Any
 
 from django.utils.translation import ngettext
 
-from mulin.apps.voice.actions.recordings import ROLES
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, RESIDENT_PHOTO_ROLES
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.refusals import Refusal
 
 MOST = 3  # that a resident sends at a time
-HERS = ("said", "added", "judged")  # roles of what a resident sent: when she spoke, added, judged
 
 
 @dataclass(frozen=True)
@@ -50,5 +49,9 @@ def keep_hers(thread: Thread, photos: Sequence[Photo], *, role: str, now: dateti
 
 def drop_hers(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Remove every photo and recording that was sent with a voice."""
-    for row in voice.thread.attachments.filter(role__in=[*HERS, *ROLES]).select_related("thread").order_by("pk"):
+    for row in (
+        voice.thread.attachments.filter(role__in=[*RESIDENT_PHOTO_ROLES, *RECORDING_ROLES])
+        .select_related("thread")
+        .order_by("pk")
+    ):
         attachments.drop(row, by=by, now=now)

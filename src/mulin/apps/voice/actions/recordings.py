@@ -14,6 +14,7 @@ from datetime import datetime
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions.taking import take_voice
+from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.core import jobs, storage
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import Work
@@ -24,7 +25,6 @@ from mulin.core.records.sound import Sound
 from mulin.core.records.writing import writing
 
 CONVERT = "voice.convert_recording"
-SAID, ADDED, JUDGED = ROLES = ("said_aloud", "added_aloud", "judged_aloud")
 
 
 def check_recording(recording: bytes | Sound | None) -> Sound | None:
@@ -78,7 +78,7 @@ def _convert(work: Work) -> None:
 
 def find_changed() -> Iterator[Finding]:
     """Yield a finding for each recording whose hash differs from its row's or is in no register entry."""
-    rows = list(Attachment.objects.filter(role__in=ROLES).values_list("thread__number", "path", "sha256"))
+    rows = list(Attachment.objects.filter(role__in=RECORDING_ROLES).values_list("thread__number", "path", "sha256"))
     naming = Entry.objects.filter(payload__contains='"recording":"').values_list("payload", flat=True)
     named = {json.loads(payload).get("recording") for payload in naming.iterator()} if rows else set()
     for number, path, digest in rows:

@@ -17,10 +17,9 @@ from django.db.models import CharField, IntegerField, QuerySet, UUIDField, Value
 from django.db.models.functions import Cast
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import recordings
-from mulin.apps.voice.actions.photos import HERS
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice
 from mulin.apps.voice.queries.locating import beside
+from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPORT_RECORDING, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.doors import doors_in
 from mulin.core.places.geometry import degrees
 from mulin.core.places.models import Kind
@@ -122,10 +121,10 @@ def _tables() -> tuple[QuerySet[Any, Any], ...]:
     added = Correction.objects.values_list(
         _is("added"), "voice", "at", "words__text", "again", "for_unit", none, *no_file
     )
-    photos = Attachment.objects.filter(role__in=HERS).values_list(
+    photos = Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).values_list(
         _is("photo"), "thread__voice", "at", _is(""), no, no, none, *NOTHING
     )
-    aloud = Attachment.objects.filter(role__in=recordings.ROLES).values_list(
+    aloud = Attachment.objects.filter(role__in=RECORDING_ROLES).values_list(
         _is("aloud"), "thread__voice", "at", "role", no, no, none, *NOTHING
     )
     return judged, added, photos, aloud
@@ -163,7 +162,7 @@ def _added(voices: dict[int, Voice], matter: Matter | None, *, staff: bool, whol
             photos[row.voice, row.at].append(row)
     # A recording identifies its speaker, so a unit never gets it.
     aloud = [row for row in rows if row.kind == "aloud" and staff]
-    later = {(row.voice, row.at): row.uuid for row in aloud if row.text != recordings.SAID}
+    later = {(row.voice, row.at): row.uuid for row in aloud if row.text != REPORT_RECORDING}
     for row in rows:
         if row.kind in {"photo", "aloud"}:
             continue
@@ -173,7 +172,7 @@ def _added(voices: dict[int, Voice], matter: Matter | None, *, staff: bool, whol
             presses, recording = matter is not None and _presses(row, matter), later.pop((row.voice, row.at), None)
             yield Added(row.at, _what(row), text or "", number, sent, presses, recording)
     for row in aloud:  # the first, and those of a judgement of another matter
-        if whole if row.text == recordings.SAID else (row.voice, row.at) in later:
+        if whole if row.text == REPORT_RECORDING else (row.voice, row.at) in later:
             yield Added(row.at, _("录音"), "", voices[row.voice].thread.number, recording=row.uuid)
     for (voice, at), sent in photos.items():  # what is left came with the first words
         yield Added(at, _("说的时候交来的照片"), "", voices[voice].thread.number, sent)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from django.http import Http404, HttpResponse
 from django.utils.translation import gettext_noop
 
-from mulin.apps.voice.actions.photos import HERS
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.disclosures import disclosed_by
+from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate, storage
 from mulin.core.exports import as_download
 from mulin.core.gate import Viewer
@@ -26,7 +26,7 @@ def _may_see(viewer: Viewer, voice: Voice) -> bool:
 def photo(request: Request, uuid: str) -> HttpResponse:
     """Serve a photo or document sent with a voice; anybody without access gets a 404."""
     viewer = request.viewer
-    row = Attachment.objects.filter(uuid=uuid, role__in=HERS).first()
+    row = Attachment.objects.filter(uuid=uuid, role__in=RESIDENT_PHOTO_ROLES).first()
     rows = Voice.objects.select_related("thread", "speaker", "speaker_group")
     voice = rows.filter(thread=row.thread_id).first() if row else None
     if row is None or voice is None or not _may_see(viewer, voice) or (data := storage.read(row.path)) is None:

@@ -8,8 +8,8 @@ from django.http import Http404, HttpResponse
 from django.utils import timezone
 from django.utils.translation import gettext_noop
 
-from mulin.apps.voice.actions.recordings import ROLES
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.core import gate, storage
 from mulin.core.access.actions.looks import record_looks
 from mulin.core.access.models import Look
@@ -31,7 +31,7 @@ def _log_hearing(viewer: Viewer, voice: Voice, now: datetime) -> None:
 @page(everybody=True)
 def play_recording(request: Request, uuid: str) -> HttpResponse:
     """Serve a recording, or the byte range that a player asks for; anybody without access gets a 404."""
-    row = Attachment.objects.filter(uuid=uuid, role__in=ROLES).first()
+    row = Attachment.objects.filter(uuid=uuid, role__in=RECORDING_ROLES).first()
     rows = Voice.objects.select_related("thread", "speaker", "speaker_group")
     voice = rows.filter(thread=row.thread_id).first() if row else None
     if row is None or voice is None or not gate.may(request.viewer, "read", voice):

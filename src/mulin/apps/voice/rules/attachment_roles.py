@@ -1,0 +1,5 @@
+"""The roles of the files that a resident sends: with her report, with an addition, and with her evaluation."""
+
+RESIDENT_PHOTO_ROLES = ("said", "added", "judged")
+RECORDING_ROLES = ("said_aloud", "added_aloud", "judged_aloud")
+REPORT_RECORDING, ADDITION_RECORDING, EVALUATION_RECORDING = RECORDING_ROLES
