@@ -190,8 +190,8 @@ def test_layers_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_no_modules_import_each_other_in_a_circle() -> None:
-    """Imports inside functions count; those that only a type checker follows do not."""
-    graph = grimp.build_graph("mulin", exclude_type_checking_imports=True, cache_dir=None)
+    """Imports inside functions count, and those that only a type checker follows."""
+    graph = grimp.build_graph("mulin", cache_dir=None)
     imported = {module: graph.find_modules_directly_imported_by(module) for module in graph.modules}
     assert imported["mulin.core.submit"]
     TopologicalSorter(imported).prepare()  # its CycleError names the modules

@@ -107,6 +107,10 @@ MOVED = {
     "mulin.apps.voice.rules.survey": "mulin.apps.surveys.rules.questions",
     "mulin.apps.voice.rules.survey_code": "mulin.apps.surveys.rules.codes",
     "mulin.apps.voice.rules.survey_results": "mulin.apps.surveys.rules.results",
+    "mulin.project.imports.fields": "mulin.project.spreadsheet.fields",
+    "mulin.project.imports.guessing": "mulin.project.spreadsheet.guessing",
+    "mulin.project.imports.hotline_heads": "mulin.project.spreadsheet.hotline_heads",
+    "mulin.project.imports.whose": "mulin.project.spreadsheet.whose",
 }
 # Names that changed together with their module.
 MEMBERS = {

@@ -14,9 +14,9 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import local_day
 from mulin.project.imports import history, staging, undoing
-from mulin.project.imports.fields import PEOPLE, guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import PEOPLE, guess
 from tests.pages.samples import not_a_page, page
 from tests.pages.samples_meetings import as_secretary
 from tests.pages.samples_voice import as_worker

@@ -16,12 +16,12 @@ from mulin.core.csv_export import as_csv
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.project.imports import console, history, memory, returned
-from mulin.project.imports.fields import VOICES, doubted
 from mulin.project.imports.lists import KINDS, ask_questions, bring_in
 from mulin.project.imports.models import Import
 from mulin.project.imports.plan import FIRST_ROWS, Plan
 from mulin.project.imports.readings import describe_values
 from mulin.project.spreadsheet import ALL_BYTES, BadTable, Sheet, read
+from mulin.project.spreadsheet.fields import VOICES, doubted
 
 BATCH, EVERY_ROW = 200, 1_000_000
 

@@ -15,9 +15,9 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.people.actions import add_person
 from mulin.core.refusals import Refusal
 from mulin.project.imports import history
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, ask_questions, bring_in
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.apps.collective.village import acting, day
 
 pytestmark = pytest.mark.usefixtures("_verified")

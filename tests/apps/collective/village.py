@@ -23,9 +23,9 @@ from mulin.core.places.models import Place
 from mulin.core.records import money
 from mulin.core.records.days import local_day
 from mulin.project.imports import history
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.core.nouns import group
 
 PAPER = b"%PDF-1.4 %%EOF"

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from mulin.apps.sharing.models import Copy, Item
 from mulin.project.imports import history, undoing
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.imports.models import Import
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.apps.sharing.shelves import Town, sound
 from tests.project.imports import answering
 

@@ -10,9 +10,9 @@ from mulin.apps.sharing.models import Box, Copy
 from mulin.apps.sharing.queries import catalogue, stock
 from mulin.core.gate import SYSTEM
 from mulin.core.news import Span
-from mulin.project.imports.fields import BOOKS, guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import BOOKS, guess
 from tests.apps.sharing.shelves import Town
 from tests.figures import moment, refusal_of
 

@@ -12,7 +12,7 @@ from mulin.apps.voice.models import Commitment
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Listed
 from mulin.project.demo import build
-from mulin.project.imports.fields import VOICES, guess
+from mulin.project.spreadsheet.fields import VOICES, guess
 
 SAVED = {
     "/desk/people/": "姓名",

@@ -6,11 +6,11 @@ from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
 from mulin.project.imports import history, undoing
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, ask_questions, bring_in
 from mulin.project.imports.models import Import
 from mulin.project.imports.returned import without_reasons
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 
 
 def ask(code, text, answers=None, *, columns=None, community=None, by=SYSTEM):

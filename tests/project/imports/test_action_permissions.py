@@ -9,9 +9,9 @@ from mulin.apps.collective.actions.books import open_books
 from mulin.apps.sharing.actions.setup import open_station
 from mulin.project import messages
 from mulin.project.imports import history, lists, undoing, workbooks
-from mulin.project.imports.fields import guess
 from mulin.project.imports.models import Import
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.actions.lines import Open, Step
 from tests.actions.scene import Scene, who_may
 from tests.apps.sharing.shelves import facility

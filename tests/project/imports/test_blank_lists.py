@@ -9,9 +9,9 @@ from mulin.apps.collective.actions.books import open_books
 from mulin.core.csv_export import as_csv
 from mulin.core.gate import SYSTEM
 from mulin.project.imports import hints
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.project.imports.test_import_pages import body, client, upload
 from tests.world import build
 

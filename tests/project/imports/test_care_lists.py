@@ -7,10 +7,10 @@ import pytest
 from mulin.apps.care.models import Assessment, Helper
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Consent
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.imports.plan import Plan
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.apps.care.town import person
 from tests.world import NOON, World, build
 

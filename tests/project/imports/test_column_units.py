@@ -3,11 +3,11 @@
 import pytest
 
 from mulin.core.gate import SYSTEM
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import COMMON_STEPS, KINDS
 from mulin.project.imports.quantities import show_sum
 from mulin.project.imports.questions import Draft
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.project.spreadsheet.files import xlsx
 
 OPEN = ("", "none")

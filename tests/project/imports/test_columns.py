@@ -5,9 +5,10 @@ from __future__ import annotations
 import pytest
 from django.utils import translation
 
-from mulin.project.imports.fields import FACILITIES, PEOPLE, VOICES, Field, doubted, guess
 from mulin.project.imports.lists import KINDS, Kind
 from mulin.project.spreadsheet import Cell, read
+from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.fields import FACILITIES, PEOPLE, VOICES, doubted, guess
 
 YEAR, COMMUNITY = (next(one for one in PEOPLE if one.code == code) for code in ("birth_year", "community"))
 WHEELS = next(one for one in FACILITIES if one.code == "step_free")

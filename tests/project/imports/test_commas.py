@@ -2,7 +2,7 @@
 
 import pytest
 
-from mulin.project.imports.fields import unused
+from mulin.project.spreadsheet.fields import unused
 from tests.project.imports.answering import ask
 
 CALLS = "时间,内容\n2025-11-03,灯坏了, 三天了,,请快修\n2025-11-04,停水了\n"

@@ -8,12 +8,12 @@ from django.urls import reverse
 
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Facility
-from mulin.project.imports.fields import guess
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.imports.plan import Plan
 from mulin.project.imports.points import named
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.browsers import signed_in
 from tests.world import NOON, World, build
 

@@ -13,11 +13,11 @@ from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
 from mulin.core.records.days import ZONE
-from mulin.project.imports.fields import VOICES, guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.imports.plan import Plan
 from mulin.project.imports.voices import remarks
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import VOICES, guess
 from tests.world import NOON, World, build
 
 HOTLINE = "工单编号,来电人,受理时间,诉求内容\n"

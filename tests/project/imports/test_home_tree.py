@@ -13,10 +13,10 @@ from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from mulin.core.places.queries import by_address
 from mulin.project.imports import history, undoing
-from mulin.project.imports.fields import PEOPLE, guess
 from mulin.project.imports.lists import KINDS, ask_questions, bring_in
 from mulin.project.imports.returned import without_reasons
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import PEOPLE, guess
 
 HOMES = {
     "桂花园3幢2单元201室": "BG/GH/GHY/3/2-201/",

@@ -7,9 +7,9 @@ import pytest
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.records.days import ZONE
-from mulin.project.imports.fields import VOICES, guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import VOICES, guess
 from tests.project.imports import answering
 from tests.project.imports.test_heard_before import bring, counts
 from tests.world import NOON, World, build

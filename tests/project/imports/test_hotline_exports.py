@@ -6,9 +6,9 @@ import pytest
 
 from mulin.apps.voice.models import Voice
 from mulin.core.records.days import ZONE
-from mulin.project.imports.fields import VOICES, guess
 from mulin.project.imports.lists import KINDS
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import VOICES, guess
 from tests.project.imports.test_heard_before import bring, counts
 from tests.world import World, build
 

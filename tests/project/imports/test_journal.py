@@ -3,11 +3,11 @@ import pytest
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.project.imports.fields import guess
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.lists import KINDS
 from mulin.project.imports.plan import FIRST_CHANGES, Plan, Row
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.core.nouns import NOW, build
 
 pytestmark = pytest.mark.django_db

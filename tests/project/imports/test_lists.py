@@ -9,10 +9,10 @@ from mulin.core.places.actions import door
 from mulin.core.places.models import Kind, Place
 from mulin.core.refusals import Refusal
 from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.imports.plan import Wrong
 from mulin.project.spreadsheet import Cell, Line, Sheet, read
+from mulin.project.spreadsheet.fields import guess
 from tests.core.nouns import NOW, build, place
 
 pytestmark = pytest.mark.django_db

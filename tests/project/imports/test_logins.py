@@ -14,9 +14,9 @@ from mulin.core.access.refusals import WrongPassword
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.records import checks
 from mulin.project.imports import history, undoing
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.project.imports.test_import_pages import client
 from tests.world import build
 

@@ -6,9 +6,9 @@ from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.core.nouns import NOW, build
 
 pytestmark = pytest.mark.django_db

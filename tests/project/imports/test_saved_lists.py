@@ -19,10 +19,10 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.imports.plan import Plan
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.core.nouns import NOW, TODAY, Street, build, client, group, place
 
 pytestmark = pytest.mark.django_db

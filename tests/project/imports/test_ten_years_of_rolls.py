@@ -18,11 +18,11 @@ from mulin.core.people.actions import mark_left, merge_people
 from mulin.core.people.matching import Answer, Said, Why
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.project.imports.fields import PEOPLE, guess
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.people import PeopleImport
 from mulin.project.imports.residents import Residents
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import PEOPLE, guess
 from tests.core.nouns import NOW, Street, build
 
 pytestmark = pytest.mark.django_db

@@ -15,9 +15,9 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.project import messages
-from mulin.project.imports.fields import PEOPLE, guess
 from mulin.project.imports.people import PeopleImport
 from mulin.project.spreadsheet import ALL_ROWS, read
+from mulin.project.spreadsheet.fields import PEOPLE, guess
 from tests.world import NOON, World, build
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]

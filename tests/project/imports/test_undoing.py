@@ -9,10 +9,10 @@ from mulin.core.people.models import Household, Person, Purpose
 from mulin.core.places.models import Facility, Place
 from mulin.core.refusals import Refusal
 from mulin.project.imports import history, undoing
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.imports.models import Changed, Import, Made
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 from tests.core.nouns import NOW, build
 
 pytestmark = pytest.mark.django_db

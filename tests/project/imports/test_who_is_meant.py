@@ -10,10 +10,10 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions import add_person, mark_left, merge_people
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.project.imports.fields import guess, unused
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.imports.plan import Plan
 from mulin.project.spreadsheet import Sheet, read
+from mulin.project.spreadsheet.fields import guess, unused
 from tests.core.nouns import NOW, Street, build, place
 
 pytestmark = pytest.mark.django_db

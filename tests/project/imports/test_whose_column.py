@@ -3,7 +3,7 @@
 import pytest
 
 from mulin.core.people.models import Person
-from mulin.project.imports.fields import PEOPLE, doubted
+from mulin.project.spreadsheet.fields import PEOPLE, doubted
 from tests.core.nouns import build
 from tests.project.imports.answering import ask, bring
 

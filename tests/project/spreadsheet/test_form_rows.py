@@ -2,8 +2,8 @@
 
 import pytest
 
-from mulin.project.imports.fields import PEOPLE, guess
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import PEOPLE, guess
 from tests.project.spreadsheet.files import texts, xlsx
 
 HEAD, WANG = "序号,社区,姓名,门牌,年龄\n", "1,桂花新村,王秀兰,3-201,82\n"

@@ -2,8 +2,8 @@
 
 import pytest
 
-from mulin.project.imports.fields import PEOPLE, doubted, guess, unused
 from mulin.project.spreadsheet import BadTable, read
+from mulin.project.spreadsheet.fields import PEOPLE, doubted, guess, unused
 from tests.project.spreadsheet.files import texts, xlsx
 
 PEOPLE_ROWS = [["王秀兰", "3-201", "13800001234"], ["李建国", "3-202", "13900005678"]]

@@ -52,8 +52,8 @@ def sharing(sums: int) -> Iterator[Figure]:
 def _read_in(place: Any, files: list[tuple[str, bytes]], now: datetime) -> None:
     """Import the asset and contract XLSX files into the database, including the data for an undo."""
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.project.imports import fields, history, lists  # noqa: PLC0415
-    from mulin.project.spreadsheet import read  # noqa: PLC0415
+    from mulin.project.imports import history, lists  # noqa: PLC0415
+    from mulin.project.spreadsheet import fields, read  # noqa: PLC0415
 
     for code, data in files:
         kind, sheet = lists.KINDS[code], read(data)

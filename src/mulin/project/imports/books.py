@@ -19,12 +19,12 @@ from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key, tidy
 from mulin.core.records.days import local_day
 from mulin.core.refusals import at_most
-from mulin.project.imports.fields import BOOKS, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.row_numbers import compare_names, find_row_numbers
 from mulin.project.imports.states import ENDED, ENDED_WORDS
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.fields import BOOKS, Mapped
 
 ENDINGS = (Copy.State.LOST, Copy.State.WITHDRAWN, Copy.State.BROKEN)
 _SOME = re.compile(r"[\d一两二三四五六七八九十]\s*[本册]|部分|其中")  # 丢失1本

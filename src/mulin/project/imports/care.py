@@ -29,13 +29,14 @@ from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key
 from mulin.core.records.days import local_day
 from mulin.core.typed import arabic, plain
-from mulin.project.imports.fields import HELPERS, HOMES, PEOPLE, Field, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.residents import Residents
 from mulin.project.imports.states import ENDED
 from mulin.project.imports.who import Reader
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.fields import HELPERS, HOMES, PEOPLE, Mapped
 
 _APART = re.compile(r"[,，、;；/ ]+")
 _YES = {"是", "是的", "同意", "已签", "已签字", "签了", "yes", "y", "√", "✓"}

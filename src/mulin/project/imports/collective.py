@@ -18,12 +18,13 @@ from mulin.core.places.normal import name_key, tidy
 from mulin.core.refusals import Refusal, need
 from mulin.project.imports import collective_words as words
 from mulin.project.imports.collective_books import BooksListImport, clean_text, read_if_filled
-from mulin.project.imports.fields import CONTRACTS, Mapped, head_key
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row
 from mulin.project.imports.quantities import unit_code
 from mulin.project.imports.questions import Draft
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.field import head_key
+from mulin.project.spreadsheet.fields import CONTRACTS, Mapped
 
 ENDED = "导入时已经结束"  # stored as the contract's reason; the sheet's own remark may be private
 _COUNT = r"(?:\d{1,2}|[一二两三四五六七八九十]{1,3})"

@@ -19,13 +19,14 @@ from mulin.core.refusals import Refusal, need
 from mulin.project.imports import collective_words as words
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.collective_books import BooksListImport, Owners, clean_text, read_if_filled
-from mulin.project.imports.fields import ASSETS, NOTHING, Mapped, head_key
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong
 from mulin.project.imports.quantities import unit_code
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.imports.row_numbers import Agreement, find_row_numbers
 from mulin.project.spreadsheet import Line, Sheet
+from mulin.project.spreadsheet.field import NOTHING, head_key
+from mulin.project.spreadsheet.fields import ASSETS, Mapped
 
 NAMED = 10
 NUMBERS, SAME_LIST, OTHER_LIST = "numbers", "same", "other"

@@ -18,9 +18,10 @@ from mulin.core.places.normal import name_key, tidy
 from mulin.core.records.days import local_day
 from mulin.core.refusals import at_most
 from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.fields import STAKES, Field, Mapped
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.fields import STAKES, Mapped
 
 
 def clean_text(text: str, most: int) -> str:

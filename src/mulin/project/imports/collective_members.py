@@ -21,13 +21,13 @@ from mulin.core.places.normal import name_key, tidy
 from mulin.core.places.queries import community_path
 from mulin.core.refusals import Refusal, need
 from mulin.project.imports.collective_books import BooksListImport, clean_text, read_if_filled
-from mulin.project.imports.fields import STAKES, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong
 from mulin.project.imports.quantities import in_unit, unit_code
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Line, Sheet
+from mulin.project.spreadsheet.fields import STAKES, Mapped
 
 KEPT_DIGITS = 15  # of a number in a spreadsheet
 PAID = "paid"  # under which a row says that it is its household's payee

@@ -14,10 +14,10 @@ from functools import lru_cache
 from django.utils.translation import gettext as _
 
 from mulin.core import typed
-from mulin.project.imports.fields import head_key
 from mulin.project.imports.quantities import AREA, MONEY, Measure, quantity_columns, unit_code
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.spreadsheet import Line
+from mulin.project.spreadsheet.field import head_key
 
 YUAN = "元"
 BY_ROW, SEND_BACK = "rows", "none"

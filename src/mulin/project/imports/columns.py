@@ -13,10 +13,11 @@ from dataclasses import replace
 from django.utils.translation import gettext as _
 
 from mulin.core.typed.identity_numbers import mask_numbers
-from mulin.project.imports.fields import NOTHING, Field, guess, head_key, read_heads
-from mulin.project.imports.guessing import Heads
 from mulin.project.imports.questions import Draft, Question
-from mulin.project.imports.whose import FORMER_HOMES, Owner, is_contact
+from mulin.project.spreadsheet.field import NOTHING, Field, head_key
+from mulin.project.spreadsheet.fields import guess, read_heads
+from mulin.project.spreadsheet.guessing import Heads
+from mulin.project.spreadsheet.whose import FORMER_HOMES, Owner, is_contact
 
 NONE = "none"
 _NO_NAMES = NOTHING | {"不是", "是的", "户主", "非户主", "本人", "健在", "已故", "去世"}

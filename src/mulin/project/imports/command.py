@@ -94,7 +94,7 @@ def run(args: argparse.Namespace) -> int:
 
 def _mapped(args: argparse.Namespace, fields: Any, head: tuple[str, ...], last: Memory) -> dict[str, int]:
     from mulin.project.imports.console import describe_columns  # noqa: PLC0415
-    from mulin.project.imports.fields import doubted  # noqa: PLC0415
+    from mulin.project.spreadsheet.fields import doubted  # noqa: PLC0415
 
     mapped = last.choose_columns(fields, head)
     _print(describe_columns(last, head))

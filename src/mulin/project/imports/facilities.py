@@ -23,12 +23,12 @@ from mulin.core.places.opening_hours_parser import kept
 from mulin.core.places.queries import COMMUNITIES, community_path
 from mulin.core.records.days import local_day
 from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.fields import FACILITIES, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.points import read_point
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.fields import FACILITIES, Mapped
 
 _WHEELS = {
     "是": StepFree.YES,

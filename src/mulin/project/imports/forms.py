@@ -9,8 +9,9 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.places.models import Place
-from mulin.project.imports.fields import Field, Mapped
 from mulin.project.imports.questions import Draft, Origin
+from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.fields import Mapped
 
 
 class UploadForm(forms.Form):

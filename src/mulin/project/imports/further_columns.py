@@ -10,9 +10,10 @@ from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people.facts import Fact
 from mulin.core.people.models import SENSITIVE
 from mulin.core.typed.identity_numbers import mask_numbers
-from mulin.project.imports.fields import Field, read_heads
 from mulin.project.imports.questions import Draft, Question
-from mulin.project.imports.whose import RELATIVES, Owner, is_contact
+from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.fields import read_heads
+from mulin.project.spreadsheet.whose import RELATIVES, Owner, is_contact
 
 SKIP, READ = "none", "read"
 MOST_QUESTIONS, LONGEST_WORD = 6, 20  # about one column; more unknown words are only counted

@@ -15,11 +15,11 @@ from mulin.core.places.models import GridPlace
 from mulin.core.places.normal import tidy
 from mulin.core.places.queries import communities, community_path
 from mulin.core.typed.identity_numbers import mask_numbers
-from mulin.project.imports.fields import NOTHING
 from mulin.project.imports.further_columns import ColumnFinder, list_words, tell_unread
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Row, Wrong
 from mulin.project.imports.questions import Draft
+from mulin.project.spreadsheet.field import NOTHING
 
 GRID = "grid"
 NO_GRID = frozenset((*NOTHING, "未划入网格", "未划分", "待定"))

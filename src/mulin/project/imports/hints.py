@@ -13,9 +13,9 @@ from mulin.core.groups.models import Kind as GroupKind
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Need
 from mulin.project.imports.care import HelpersImport, HomesImport
-from mulin.project.imports.fields import Field
 from mulin.project.imports.lists import Kind
 from mulin.project.imports.logins import role_names
+from mulin.project.spreadsheet.field import Field
 
 Hints = dict[str, str]
 SEVERAL = {"skills", "dialects", "slots", "needs", "tips"}

@@ -21,11 +21,11 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.normal import as_walked, tidy
 from mulin.core.places.queries import COMMUNITIES, community_path
 from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.fields import head_key
 from mulin.project.imports.listed_homes import GROUP, ListedHome, build_estate_key, is_similar, read_home
 from mulin.project.imports.plan import Row, Wrong
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.imports.who import ADDRESS, PLANNED, join_door
+from mulin.project.spreadsheet.field import head_key
 
 LONGEST_ESTATE, MOST_NAMED, MOST_COMPARED = 40, 8, 200
 BACK, NONE = "back", "none"

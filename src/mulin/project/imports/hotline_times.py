@@ -11,9 +11,9 @@ from mulin.core import typed
 from mulin.core.records.calendar import fresh
 from mulin.core.records.days import end_of
 from mulin.core.refusals import Refusal
-from mulin.project.imports.fields import head_key
-from mulin.project.imports.hotline_heads import PASSED_ON
 from mulin.project.imports.questions import Draft
+from mulin.project.spreadsheet.field import head_key
+from mulin.project.spreadsheet.hotline_heads import PASSED_ON
 
 _HANDOVER = [f"{word}{kind}" for kind in ("时间", "日期") for word in (*PASSED_ON, "派发", "下派")]
 _SPAN = re.compile(r"(\d{1,3})\s*个?(工作日|自然日|小时|天|日)内?")

@@ -25,23 +25,6 @@ from mulin.project.imports.columns import ask_about_columns
 from mulin.project.imports.commas import ask_about_commas
 from mulin.project.imports.dittos import fill_dittos
 from mulin.project.imports.facilities import FacilitiesImport
-from mulin.project.imports.fields import (
-    ASSETS,
-    BOOKS,
-    CONTRACTS,
-    FACILITIES,
-    HELPERS,
-    HOMES,
-    LOGINS,
-    PEOPLE,
-    PLACES,
-    STAKES,
-    UNITS,
-    VOICES,
-    Field,
-    Mapped,
-    guess,
-)
 from mulin.project.imports.grids import read_grids
 from mulin.project.imports.home_tree import plan_homes
 from mulin.project.imports.hotline_times import mark_handover_read
@@ -58,6 +41,23 @@ from mulin.project.imports.totals import confirm_totals, set_totals_apart
 from mulin.project.imports.units import UnitsImport
 from mulin.project.imports.voices import VoicesImport, ask_about_secrecy, read_replies, remarks
 from mulin.project.spreadsheet import LONGEST_CELL, MOST_BYTES, Sheet
+from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.fields import (
+    ASSETS,
+    BOOKS,
+    CONTRACTS,
+    FACILITIES,
+    HELPERS,
+    HOMES,
+    LOGINS,
+    PEOPLE,
+    PLACES,
+    STAKES,
+    UNITS,
+    VOICES,
+    Mapped,
+    guess,
+)
 
 
 class ListImport(Protocol):

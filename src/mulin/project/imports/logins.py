@@ -27,11 +27,11 @@ from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.days import local_day
 from mulin.core.records.writing import writing
 from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.fields import LOGINS, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.fields import LOGINS, Mapped
 
 UNIT = "unit"  # stands in the column of roles, and is none
 OF_A_COMMUNITY = frozenset({"worker", "secretary"})  # an empty cell must not open the whole street to them

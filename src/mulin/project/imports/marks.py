@@ -24,9 +24,9 @@ from mulin.core.people.facts import Fact, Type
 from mulin.core.people.mark_rules import check_allowed
 from mulin.core.people.particulars import clean_plain_text
 from mulin.core.refusals import Refusal
-from mulin.project.imports.fields import NOTHING
 from mulin.project.imports.further_columns import ColumnFinder, ask_about_words, list_words, tell_unread
 from mulin.project.imports.questions import Draft
+from mulin.project.spreadsheet.field import NOTHING
 
 MARKS, NEWCOMER = "marks", "newcomer"
 YES, NO = "yes", "no"

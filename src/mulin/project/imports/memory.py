@@ -10,10 +10,11 @@ import json
 from dataclasses import dataclass, field, replace
 
 from mulin.core.gate import Viewer
-from mulin.project.imports.fields import Field, Mapped, doubted, guess
 from mulin.project.imports.models import Import
 from mulin.project.imports.questions import Draft, Origin
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.fields import Mapped, doubted, guess
 
 COLUMN = "map:"
 

@@ -27,7 +27,6 @@ from mulin.core.records.days import local_day
 from mulin.core.refusals import Refusal
 from mulin.project.imports.atlas import Home
 from mulin.project.imports.by_number import find_meant
-from mulin.project.imports.fields import PEOPLE, Mapped
 from mulin.project.imports.further_facts import FurtherFacts, News, assign_news
 from mulin.project.imports.grids import ListedGrids
 from mulin.project.imports.journal import Journal
@@ -37,6 +36,7 @@ from mulin.project.imports.state_words import says_died
 from mulin.project.imports.states import ENDED, ENDED_ON, ENDED_WORDS
 from mulin.project.imports.who import Reader, Someone
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.fields import PEOPLE, Mapped
 
 AT_ONCE = 2000  # rows written at a time: each needs much memory until it is stored
 NO_NEWS = News()

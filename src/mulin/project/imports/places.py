@@ -26,12 +26,12 @@ from mulin.core.places.normal import name_key, tidy
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.typed import phones, plain
 from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.fields import PLACES, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.points import read_point
 from mulin.project.imports.row_numbers import find_row_numbers
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.fields import PLACES, Mapped
 
 _KINDS = {name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
     name_key(text): kind

@@ -22,9 +22,10 @@ from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
 from mulin.core.typed.identity_numbers import mask_numbers
-from mulin.project.imports.fields import Field, Mapped
 from mulin.project.imports.questions import Question
 from mulin.project.spreadsheet import BROKEN, Sheet
+from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.fields import Mapped
 
 FIRST_CHANGES = FIRST_ROWS = 20
 

@@ -11,10 +11,10 @@ from mulin.core.places.coordinates import Coordinates, to_wgs84
 from mulin.core.places.geometry import E7, Point
 from mulin.core.refusals import Refusal
 from mulin.core.typed import plain
-from mulin.project.imports.fields import Mapped
 from mulin.project.imports.plan import Wrong
-from mulin.project.imports.whose import HIDDEN
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.fields import Mapped
+from mulin.project.spreadsheet.whose import HIDDEN
 
 _PAIR = re.compile(r"\s*([-+\d.]+)\s*[,，;；、\s]\s*([-+\d.]+)\s*")
 _MAPS = {"高德": Coordinates.GCJ02, "腾讯": Coordinates.GCJ02, "百度": Coordinates.BD09}

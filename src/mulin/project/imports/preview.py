@@ -28,7 +28,6 @@ from mulin.core.records import idempotency
 from mulin.core.submit import press, status
 from mulin.project.imports import history, memory, returned, staging, workbooks
 from mulin.project.imports.background import KIND
-from mulin.project.imports.fields import Mapped, doubted
 from mulin.project.imports.forms import MappingForm, QuestionsForm
 from mulin.project.imports.lists import KINDS, Kind, ask_questions, bring_in, located, meant
 from mulin.project.imports.models import Import
@@ -40,6 +39,7 @@ from mulin.project.imports.questions import Draft, Origin
 from mulin.project.imports.readings import describe_values
 from mulin.project.imports.views import mine
 from mulin.project.spreadsheet import Sheet, WhichSheet, read
+from mulin.project.spreadsheet.fields import Mapped, doubted
 
 ROWS = 100
 ADDED_UP = {"assets", "contracts", "stakes", "books"}

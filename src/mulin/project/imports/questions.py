@@ -38,8 +38,9 @@ from typing import TYPE_CHECKING, NamedTuple
 if TYPE_CHECKING:
     from mulin.core.gate import Viewer
     from mulin.core.places.models import Place
-    from mulin.project.imports.fields import Field, Mapped
     from mulin.project.spreadsheet import Line, Sheet
+    from mulin.project.spreadsheet.field import Field
+    from mulin.project.spreadsheet.fields import Mapped
 
 
 def _digest(*parts: str) -> str:

@@ -19,11 +19,11 @@ from mulin.core.places.models import Need, Place, StepFree
 from mulin.core.typed.identity_numbers import mask_numbers
 from mulin.project.imports.atlas import Home
 from mulin.project.imports.care import HelpersImport, HomesImport
-from mulin.project.imports.fields import Field
 from mulin.project.imports.plan import Plan, Row
 from mulin.project.imports.quantities import MEASURES
 from mulin.project.imports.questions import Draft
 from mulin.project.spreadsheet import Line
+from mulin.project.spreadsheet.field import Field
 
 UNREAD = "?"
 WHOLE_NUMBERS = {"count", "capacity"}  # quantities that a check does not read in hundredths

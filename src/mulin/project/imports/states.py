@@ -24,9 +24,10 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from mulin.core.places.normal import name_key, tidy
-from mulin.project.imports.fields import NOTHING, head_key, known_heads
 from mulin.project.imports.questions import Draft, Question
-from mulin.project.imports.whose import ASIDE
+from mulin.project.spreadsheet.field import NOTHING, head_key
+from mulin.project.spreadsheet.fields import known_heads
+from mulin.project.spreadsheet.whose import ASIDE
 
 ENDED, ENDED_WORDS, ENDED_ON = "ended", "ended_words", "ended_on"
 KEEP, SKIP, BACK = "keep", "skip", "back"

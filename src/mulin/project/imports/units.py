@@ -25,12 +25,12 @@ from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.normal import name_key, tidy
 from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.fields import UNITS, Mapped
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.row_numbers import compare_names, find_row_numbers
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.fields import UNITS, Mapped
 
 _KINDS = {name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
     name_key(text): kind

@@ -25,7 +25,6 @@ from mulin.core.places.queries import community_path, without_door
 from mulin.core.records.writing import writing
 from mulin.core.refusals import Refusal
 from mulin.core.typed.phones import refuse_identity_number
-from mulin.project.imports.fields import NOTHING, VOICES, Mapped, head_key
 from mulin.project.imports.heard_before import Earlier, Message, Outcome, in_register, letters, numbered, ticket
 from mulin.project.imports.hotline_times import find_handover_column, read_deadline, read_handover
 from mulin.project.imports.journal import Journal
@@ -34,6 +33,8 @@ from mulin.project.imports.questions import Draft, Question
 from mulin.project.imports.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP, describe_lines, leave_out
 from mulin.project.imports.whereabouts import Whereabouts
 from mulin.project.spreadsheet import LONGEST_CELL, Cell, Line, Sheet
+from mulin.project.spreadsheet.field import NOTHING, head_key
+from mulin.project.spreadsheet.fields import VOICES, Mapped
 
 ALIKE = ("words", "title", "user", "phone", "community", "where", "door")
 _SECONDS = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")

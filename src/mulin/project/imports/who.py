@@ -24,10 +24,11 @@ from mulin.core.places.normal import name_key, tidy
 from mulin.core.places.queries import COMMUNITIES, community_path
 from mulin.core.typed.identity_numbers import normalise
 from mulin.project.imports.atlas import Atlas, Home
-from mulin.project.imports.fields import PEOPLE, Mapped, head_key, unused
 from mulin.project.imports.particulars import NUMBER
 from mulin.project.imports.plan import Row, Wrong
 from mulin.project.spreadsheet import Sheet
+from mulin.project.spreadsheet.field import head_key
+from mulin.project.spreadsheet.fields import PEOPLE, Mapped, unused
 
 ADDRESS = ("community", "compound", "building", "unit", "door")
 PLANNED = "planned_home"  # the text that `home_tree.py` gives a row

@@ -6,7 +6,7 @@ import re
 import unicodedata
 from collections.abc import Sequence
 
-from mulin.project.imports.fields import head_key
+from mulin.project.spreadsheet.field import head_key
 from mulin.project.spreadsheet.table import Line
 
 # (3), 3, 3栏, (7)=(5)-(6), and -3, which is what a spreadsheet makes of a typed (3)

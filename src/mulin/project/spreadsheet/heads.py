@@ -7,11 +7,11 @@ from collections.abc import Collection, Sequence
 
 from django.utils.translation import gettext as _
 
-from mulin.project.imports.fields import head_key, without_hint
-from mulin.project.imports.whose import HIDDEN, names_another
+from mulin.project.spreadsheet.field import head_key, without_hint
 from mulin.project.spreadsheet.form_rows import describes_columns
 from mulin.project.spreadsheet.grid import Grid, letters
 from mulin.project.spreadsheet.table import BadTable, Line
+from mulin.project.spreadsheet.whose import HIDDEN, names_another
 
 LOOKED_AT = 30  # rows in which the heads are looked for
 LONGEST_HEAD = 100  # with its advice in brackets

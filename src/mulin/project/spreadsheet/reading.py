@@ -8,9 +8,9 @@ from collections.abc import Collection, Iterator, Sequence
 from django.utils.translation import gettext as _
 
 from mulin.project.collecting import seldom_collecting
-from mulin.project.imports.fields import known_heads
 from mulin.project.spreadsheet import entries, heads, text
 from mulin.project.spreadsheet.cells import EMPTY
+from mulin.project.spreadsheet.fields import known_heads
 from mulin.project.spreadsheet.grid import MOST_COLUMNS, Grid, Part, letters
 from mulin.project.spreadsheet.table import BadTable, Line, Sheet, WhichSheet
 

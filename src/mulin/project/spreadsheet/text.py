@@ -11,8 +11,9 @@ from itertools import islice
 
 from django.utils.translation import gettext as _
 
-from mulin.project.imports.fields import VOICES, head_key, known_heads
 from mulin.project.spreadsheet import cells
+from mulin.project.spreadsheet.field import head_key
+from mulin.project.spreadsheet.fields import VOICES, known_heads
 from mulin.project.spreadsheet.grid import MOST_COLUMNS, Grid
 from mulin.project.spreadsheet.table import BadTable, Cell, Line
 

@@ -23,9 +23,9 @@ from mulin.project.bench import Figure, Missing
 from mulin.project.bench.pages import measuring, town
 from mulin.project.bench.pages.visits import Browser, signed_in
 from mulin.project.imports import history
-from mulin.project.imports.fields import guess
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet.fields import guess
 
 SIGNS, TIMES, BROKEN = "春夏秋冬山水花鸟城乡家国日月星风雨云河桥茶米竹梅书画诗歌人生故事旧新长远", 40, (7, 500, 900)
 

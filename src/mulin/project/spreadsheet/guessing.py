@@ -1,14 +1,11 @@
-"""Guessing which column holds which field from the headings alone; `columns.py` asks about the rest."""
+"""Guessing which column holds which field from the headings alone; `imports/columns.py` asks about the rest."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from typing import TYPE_CHECKING
 
-from mulin.project.imports.whose import ASIDE, HEAD, Owner, People, is_anothers, is_contact, is_family, is_subject
-
-if TYPE_CHECKING:
-    from mulin.project.imports.fields import Field
+from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.whose import ASIDE, HEAD, Owner, People, is_anothers, is_contact, is_family, is_subject
 
 
 class Heads:
