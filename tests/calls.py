@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from mulin.core.notifications import hearing, kinds
+from mulin.core.gate import Viewer
+from mulin.core.notifications import hearing, kinds, queries
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 
@@ -25,3 +26,8 @@ def ring(person: Person, now: datetime) -> list[str]:
 
 def ring_everybody(now: datetime) -> None:
     hearing.record_said(Notification.objects.all(), outcome="told", by_ref="login:worker", now=now)
+
+
+def read_call_list(worker: Viewer, now: datetime) -> list[tuple[str, str]]:
+    """The names and words on a worker's list, sorted."""
+    return sorted((line.contact.name, line.words) for line in queries.lines(list(queries.waiting(worker)), worker, now))

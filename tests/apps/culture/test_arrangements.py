@@ -200,3 +200,57 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
     assert ring(world.wang, at(0, 12)) == ["“手机课”：老师或带队人有调整，已经安排好了。"]
     name_leader("周青")
     assert waiting_for(world.wang, at(0, 12)) == []
+
+
+@pytest.fixture
+def fair(world):
+    """A festival on the third day and its banquet, for which one neighbour has signed up."""
+    festival = Class(world.gh, kind="festival", words=Words("睦邻节"))
+    banquet = Class(world.gh, kind="outing", parent=festival.row, words=Words("百家宴"))
+    banquet.sign(world.wang)
+    return festival, banquet
+
+
+LEFT = "百家宴 · 所属的活动那天不办了，这一项还没有跟着改"
+
+
+def move_to(activity, day: int, hour: float = 9) -> None:
+    dates.move(order=1, to=When(at(day, hour), at(day, 11), None, "二楼"), why="下雨", **activity.how(0, 10))
+
+
+def name_day(days: int) -> str:
+    return f"{at(days).month}月{at(days).day}日"
+
+
+@pytest.mark.parametrize("step", ["move", "cancel"])
+def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, step):
+    festival, _banquet = fair
+    worker = signed_in("gh-worker", "worker", world.gh)
+    form = {"do": step, "day": local_day(at(10)), "starts": "09:00", "ends": "11:00", "spot": "二楼", "why": "下雨"}
+    assert LEFT in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
+    assert tasks(world) == [LEFT]
+    assert LEFT.partition(" · ")[2] in worker.get(f"/desk/setbacks/{Setback.objects.get().uuid}/").text
+    warning = f"“百家宴”：“睦邻节”{name_day(3)}不办了，这一项办不办还没有定。去以前请先打电话问社区。"
+    assert ring(world.wang, at(0, 11)) == [warning]
+    move_to(festival, 3)
+    assert tasks(world, at(0, 12)) == []
+    assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常办，请按最近通知的时间来。"]
+
+
+def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
+    festival, banquet = fair
+    move_to(festival, 10)
+    assert tasks(world) == [LEFT]
+    move_to(banquet, 10)
+    assert tasks(world, at(0, 12)) == []
+    assert ["改在" in text for text in ring(world.wang, at(0, 12))] == [True]
+    dates.change_day(day=local_day(at(10)), to=local_day(at(12)), why="下雨", **festival.how(0, 13))
+    assert tasks(world, at(0, 14)) == []
+
+
+def test_a_part_that_is_arranged_for_a_day_without_its_festival_is_left_alone(world, fair):
+    festival, banquet = fair
+    move_to(festival, 10)
+    move_to(banquet, 3, hour=10)
+    Class(world.gh, day=1, kind="outing", parent=festival.row, words=Words("彩排"))
+    assert tasks(world, at(1, 9)) == []

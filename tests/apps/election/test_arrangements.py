@@ -6,14 +6,16 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.apps.election.actions import opening
+from mulin.apps.election.actions import candidates, opening
+from mulin.apps.nearby.actions.facilities import close_facility
+from mulin.core.gate import SYSTEM
 from mulin.core.notifications import watching
 from mulin.core.records import owed
 from mulin.core.refusals import Refusal
 from tests.apps.culture.classes import room
 from tests.apps.election.polls import Poll
 from tests.browsers import signed_in
-from tests.calls import ring
+from tests.calls import read_call_list, ring, ring_everybody
 from tests.world import build
 
 
@@ -38,3 +40,22 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
     opening.move(starts_at=later, room="食堂", **poll.how)
     assert tasks() == []
     assert [text[-3:] for text in ring(world.li, poll.now)] == ["食堂。"]
+
+
+def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> None:
+    world, hall = build(), room("议事厅", None)
+    poll = Poll(world.committee, "residents", days=30)
+    for note in ("", "1970 年生"):
+        candidates.nominate(who="马兰", posts=["member"], woman=True, proposer="party", note=note, **poll.how)
+
+    def read_endings() -> list[tuple[str, str]]:
+        found = [(name, words[-6:]) for name, words in read_call_list(world.worker, poll.now)]
+        assert len(owed.waiting(world.worker, now=poll.now, only="notifications.unreachable")) == 2
+        ring_everybody(poll.now)
+        return found
+
+    close_facility(facility=hall, by=SYSTEM, now=poll.now)
+    watching.check(now=poll.now)
+    assert read_endings() == [("马兰", "方再通知您。"), ("马兰（1970 年生）", "方再通知您。")]
+    opening.move(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
+    assert read_endings() == [("马兰", "社区大食堂。"), ("马兰（1970 年生）", "社区大食堂。")]

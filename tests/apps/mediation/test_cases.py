@@ -19,7 +19,7 @@ from mulin.core.records import checks, owed
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import ACTING, herself, person
-from tests.calls import ring, waiting_for
+from tests.calls import read_call_list, ring, ring_everybody, waiting_for
 from tests.core.nouns import NOW, TODAY, build, client, later
 from tests.staff_pages import read_filled_button, read_rows
 
@@ -236,3 +236,18 @@ def test_nobody_is_rung_with_a_step_that_is_over(how, wang):
 def test_a_party_is_not_asked_to_agree_after_the_other_has_refused(how, wang):
     actions.answer(party=2, answer="no", **how)
     assert [text[:6] for text in waiting_for(wang, NOW)] == ["调解终止了。"]
+
+
+def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_becomes_no_guest(town, how):
+    for order in (1, 2):
+        actions.answer(party=order, answer="public", **how)
+    actions.sit_in_public(**how)
+    sitting = how | {"number": Case.objects.get().meeting.thread.number}
+    for place in ("二楼", "三楼"):
+        ring_everybody(NOW)
+        meetings.call(starts_at=NOW + timedelta(days=9), room=place, **sitting)
+        assert f"在{place}开“协调会”" in dict(read_call_list(town.secretary, NOW))["装修公司"]
+    tasks = owed.waiting(town.secretary, now=NOW, only="notifications.unreachable")
+    assert [task.text for task in tasks] == [""]
+    assert not Notification.objects.filter(text__contains="装修公司").exists()
+    assert Party.objects.get(order=2).person is None

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import pytest
 
+from mulin.apps.nearby.actions.facilities import close_facility
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions
 from mulin.core.meetings.models import Listed
-from mulin.core.notifications import following
+from mulin.core.notifications import following, watching
+from mulin.core.notifications.models import Notification
 from mulin.core.people.actions.merging import merge_people
+from mulin.core.people.erasing import forget
 from mulin.core.records import checks, owed
-from tests.apps.culture.classes import at
+from tests.apps.culture.classes import at, room
 from tests.browsers import signed_in
-from tests.calls import ring, waiting_for
+from tests.calls import read_call_list, ring, ring_everybody, waiting_for
 from tests.world import build
 
 OFF = "开会通知有误：“停车”的名单上没有您了，不用专门来。"
@@ -77,3 +80,54 @@ def test_taking_her_second_record_off_the_list_does_not_send_her_away(world, how
     actions.strike_off(listed=second.uuid, **how)
     merge_people(keep=world.wang, other=world.li, by=SYSTEM, now=at(0, 10))
     assert waiting_for(world.wang, at(0, 11)) == []
+
+
+def enlist_name(how, name="马兰"):
+    return actions.enlist(lines=[actions.Entitled("resident", name=name)], **how)[0]
+
+
+def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, how):
+    enlist_name(how)
+    worker, number = signed_in("gh-colleague", "worker", world.gh), Notification.objects.get().number
+    assert "马兰" in worker.get("/desk/told/?reach=no").text
+    assert worker.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
+    enlist(how, world.wang)
+    assert [name for name, _words in read_call_list(world.worker, at(0, 10))] == ["王桂芳"]
+    actions.call(starts_at=at(9, 14), room="食堂", **how)
+    assert "在食堂开" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
+    assert len(owed.waiting(world.worker, now=at(0, 10), only="notifications.unreachable")) == 1
+    actions.cancel(reason="停电", **how)
+    assert "停电" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
+    assert list(checks.findings()) == []
+
+
+def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, how):
+    called = enlist_name(how)
+    ring_everybody(at(0, 9))
+    for line in (called, enlist_name(how, "周青")):
+        actions.strike_off(listed=line.uuid, **how)
+    assert read_call_list(world.worker, at(0, 10)) == [
+        ("已移出名单的人", "开会通知有误：请转告马兰，“停车”的名单上没有这一位了，不用专门来。")
+    ]
+    enlist_name(how)
+    assert [(name, words[-4:]) for name, words in read_call_list(world.worker, at(0, 10))] == [("马兰", "请您来。")]
+
+
+def test_an_erased_line_is_told_nothing(world, how):
+    enlist(how, world.wang)
+    forget(person=world.wang, by=SYSTEM, now=at(0, 9))
+    actions.call(starts_at=at(9, 14), room="食堂", **how)
+    assert not Notification.objects.exists()
+
+
+def test_a_bare_name_is_warned_of_a_closed_room(world, how):
+    hall = room("议事厅", None)
+    actions.call(starts_at=at(9, 14), room="议事厅", **how)
+    enlist_name(how)
+    ring_everybody(at(0, 9))
+    close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
+    for _tick in range(2):
+        watching.check(now=at(0, 10))
+    warning = "“停车”原定的议事厅停用了。请先别去，社区定好地方再通知您。"
+    assert read_call_list(world.worker, at(0, 10)) == [("马兰", warning)]
+    assert Notification.objects.filter(text=warning).count() == 1

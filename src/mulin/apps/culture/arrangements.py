@@ -13,7 +13,8 @@ from django.urls import reverse
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.culture.actions.date_notices import find_concerned
+from mulin.apps.culture.actions.date_notices import list_expected_people
+from mulin.apps.culture.festival_days import FestivalDays
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries.activities import ACTIVE, File
@@ -52,11 +53,6 @@ def _count_listed(activities: Sequence[Activity]) -> dict[int, _Listed]:
         else:
             listed.largest = max(listed.largest, size)
     return found
-
-
-def _list_comers(activity: Activity, dates: Sequence[Occasion], now: datetime) -> list[Person]:
-    everybody, helpers = find_concerned(activity, now)
-    return [*everybody, *(person for row in dates for person in helpers.get(row.pk, ()))]
 
 
 def _list_too_large(activity: Activity) -> list[Person]:
@@ -105,13 +101,14 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
         dates[row.activity_id].append(row)
     if not dates:
         return
-    activities = list(Activity.objects.filter(pk__in=dates).select_related("thread", "group").order_by("pk"))
+    activities = list(Activity.objects.filter(pk__in=dates).select_related("thread", "group", "parent").order_by("pk"))
     listed, today = _count_listed(activities), local_day(now)
     history = HoursHistory(row.room_id for some in dates.values() for row in some if row.room_id)
     offices = Office.objects.filter(group__in={one.group_id for one in activities if one.group_id})
     by_group: dict[int | None, list[Office]] = defaultdict(list)
     for office in offices.select_related("person"):
         by_group[office.group_id].append(office)
+    festivals = FestivalDays(activities, dates)
     for activity in activities:
         own, people, title = dates[activity.pk], listed[activity.pk], activity.title
         whole = Arrangement(
@@ -132,7 +129,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
                 day=local_day(there[0].starts_at),
                 rests_on={(Facility, room.pk)},
                 obstacle=_find_room_obstacle(activity, room, there, people, history),
-                people=partial(_list_comers, activity, there, now),
+                people=partial(list_expected_people, activity, there, now),
                 all_clear=Wording(
                     f"“{title}”：{room.name}又能用了，照常在那里办。",
                     Short(f"{room.name}又能用了，照常办", title=title),
@@ -145,9 +142,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
                     ),
                 },
             )
-        days = {local_day(row.starts_at) for row in own}
-        if around := [row for row in dates.get(activity.parent_id or 0, ()) if local_day(row.starts_at) in days]:
-            yield replace(whole, key=f"{activity.number}/festival", rests_on={(Occasion, row.pk) for row in around})
+        yield from festivals.list_arrangements(whole, activity, now)
         if activity.places and people.people:
             text = f"“{title}”：名额减少了，你们一起报名坐不下。还想来，请分开报名或者少报几位。"
             too_few = Obstacle(Cause.SEATS, Wording(text, Short("名额减少了，请分开报名", title=title)))

@@ -32,7 +32,7 @@ class ElectionConfig(AppConfig):
         )
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.meetings.actions.transition import register_guard  # noqa: PLC0415
-        from mulin.core.notifications import appointments  # noqa: PLC0415
+        from mulin.core.notifications import appointments, bare_names  # noqa: PLC0415
 
         checks.register()
         personal_data.register()
@@ -47,3 +47,4 @@ class ElectionConfig(AppConfig):
         events.subscribe(events.PledgeTaken, results.on_pledge_taken)
         register_guard(self.label, opening.refuse_candidate)
         appointments.register(date_notices.STYLE)
+        bare_names.register("election", date_notices.find_names)

@@ -9,7 +9,7 @@ from functools import partial
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.actions.date_notices import list_concerned
+from mulin.apps.election.actions.date_notices import list_concerned, list_unregistered
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import VERB
 from mulin.core.notifications import watching
@@ -55,6 +55,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
             rests_on={(Facility, room.pk)},
             obstacle=obstacle,
             people=partial(list_concerned, row),
+            others=partial(list_unregistered, row),
             all_clear=Wording(
                 f"{title}：{room.name}又能用了，照常在那里投票。", Short(f"{room.name}又能用了，照常投票", title=title)
             ),

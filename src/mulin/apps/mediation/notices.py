@@ -3,18 +3,41 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from uuid import NAMESPACE_OID, UUID, uuid5
+
+from django.db.models import QuerySet
 
 from mulin.apps.mediation.models import Case, Party
 from mulin.core.meetings import audience
 from mulin.core.meetings.models import Meeting
-from mulin.core.notifications import confidential, direct
+from mulin.core.meetings.personal_data import GONE
+from mulin.core.notifications import bare_names, confidential, direct
+from mulin.core.notifications.actions import Draft
+
+
+def _identify_party(number: str, order: int) -> UUID:
+    return uuid5(NAMESPACE_OID, f"mediation/{number}/{order}")
+
+
+def address_parties(parties: QuerySet[Party]) -> list[Draft]:
+    """Return parties as addressees. A bare name stays one: as a guest she would be listed for every worker."""
+    return [
+        direct.to_person(one.person)
+        if one.person
+        else bare_names.address_line(_identify_party(one.case.thread.number, one.order), one.case.place.path)
+        for one in parties.exclude(person=None, name=GONE).select_related("person", "case__thread", "case__place")
+    ]
+
+
+def _find_party_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
+    for number, order, name in Party.objects.filter(person=None).values_list("case__thread__number", "order", "name"):
+        if (line := _identify_party(number, order)) in lines:
+            yield line, name
 
 
 def _list_parties(topics: audience.Topics) -> Iterator[audience.Recipient]:
     if topics.meeting and topics.meeting.procedure.startswith("mediation"):
-        for party in Party.objects.filter(case__meeting=topics.meeting).select_related("person"):
-            if party.person:
-                yield audience.Recipient(direct.to_person(party.person))
+        yield from map(audience.Recipient, address_parties(Party.objects.filter(case__meeting=topics.meeting)))
 
 
 def _find_disputes(numbers: Collection[str]) -> set[str]:
@@ -26,4 +49,5 @@ def _find_disputes(numbers: Collection[str]) -> set[str]:
 def register() -> None:
     """Add the parties to a mediation meeting's audience, and mark cases and such meetings confidential."""
     audience.register("mediation", _list_parties)
+    bare_names.register("mediation", _find_party_names)
     confidential.register("mediation", _find_disputes)

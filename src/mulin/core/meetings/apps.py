@@ -16,6 +16,7 @@ class MeetingsConfig(AppConfig):
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.meetings import (  # noqa: PLC0415
             arrangements,
+            audience,
             checks,
             defaults,
             entry_text,
@@ -30,7 +31,7 @@ class MeetingsConfig(AppConfig):
         from mulin.core.meetings.actions.informing import STRUCK_OFF  # noqa: PLC0415
         from mulin.core.meetings.models import Attendance  # noqa: PLC0415
         from mulin.core.meetings.rooms import booked  # noqa: PLC0415
-        from mulin.core.notifications import appointments, kinds  # noqa: PLC0415
+        from mulin.core.notifications import appointments, bare_names, kinds  # noqa: PLC0415
         from mulin.core.people import taking_part  # noqa: PLC0415
         from mulin.core.places import bookings  # noqa: PLC0415
         from mulin.core.records import entry_text as records_entry_text  # noqa: PLC0415
@@ -50,3 +51,4 @@ class MeetingsConfig(AppConfig):
         events.subscribe(events.MeetingWanted, on_meeting_wanted)
         appointments.register(styles.MEETING)
         kinds.register(STRUCK_OFF)
+        bare_names.register("meetings", audience.find_listed_names)

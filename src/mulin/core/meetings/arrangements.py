@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.notifications import watching
+from mulin.core.notifications.actions import Draft
 from mulin.core.notifications.kinds import Wording
 from mulin.core.notifications.short_forms import Short
 from mulin.core.notifications.watching import Arrangement, Cause, Obstacle
@@ -22,9 +23,17 @@ from mulin.core.records.days import local_day
 from mulin.core.records.writing import lines_of
 
 
-def _list_people(meeting: Meeting) -> list[Person]:
+def _list_recipients(meeting: Meeting) -> list[audience.Recipient]:
     state = rules.fold(lines_of(meeting.thread))
-    return [one.draft.person for one in audience.of(meeting, state, state.items) if one.draft.person] if state else []
+    return audience.list_called(meeting, state) if state else []
+
+
+def _list_people(meeting: Meeting) -> list[Person]:
+    return [one.draft.person for one in _list_recipients(meeting) if one.draft.person]
+
+
+def _list_others(meeting: Meeting) -> list[tuple[str, Draft]]:
+    return [(one.app, one.draft) for one in _list_recipients(meeting) if one.draft.person is None]
 
 
 def list_arrangements(now: datetime) -> Iterator[Arrangement]:
@@ -53,6 +62,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
             rests_on={(Facility, room.pk)},
             obstacle=obstacle,
             people=partial(_list_people, meeting),
+            others=partial(_list_others, meeting),
             all_clear=Wording(
                 f"{room.name}又能用了，“{title}”照常在那里开。", Short(f"{room.name}又能用了，照常开会", title=title)
             ),

@@ -6,17 +6,20 @@ for it.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
+from uuid import UUID
 
 from django.utils.text import Truncator
 
 from mulin.core.meetings import rules
-from mulin.core.meetings.models import Meeting
+from mulin.core.meetings.models import Listed, Meeting
+from mulin.core.meetings.personal_data import GONE
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import direct, following
+from mulin.core.notifications import bare_names, direct, following
 from mulin.core.notifications.actions import PLAIN, Details, Draft
+from mulin.core.notifications.models import BY_NAME
 from mulin.core.registry import Registry
 
 
@@ -53,10 +56,17 @@ def register(name: str, source: Source) -> None:
     _sources.add(name, source)
 
 
+def find_listed_names(lines: Collection[UUID]) -> Iterable[tuple[UUID, str]]:
+    """Return the uuid and name of the given lines of meeting rolls."""
+    return Listed.objects.filter(uuid__in=lines).values_list("uuid", "name")
+
+
 def _asked(meeting: Meeting, state: rules.Meeting) -> Iterator[Draft]:
     for line in meeting.roll.select_related("person").order_by("pk") if state.roll else ():
         if line.person:
             yield direct.to_person(line.person)
+        elif line.name != GONE:
+            yield bare_names.address_line(line.uuid, meeting.place_path)
     joins = ["office__group", "office__person"] if any(one.office for one in state.invited.values()) else []
     for row in meeting.invitations.select_related("unit", *joins).order_by("pk") if state.invited else ():
         if row.office and row.office.person:
@@ -66,7 +76,21 @@ def _asked(meeting: Meeting, state: rules.Meeting) -> Iterator[Draft]:
 
 
 def of(meeting: Meeting, state: rules.Meeting, orders: Iterable[int], numbers: Iterable[str] = ()) -> list[Recipient]:
-    """List everybody concerned by the given agenda items or further register numbers, each once."""
+    """List everybody concerned by the given agenda items or further register numbers, each once.
+
+    Bare names are left out: a worker has to search for them, which is asked of her only for the date.
+    """
+    return [one for one in _list_concerned(meeting, state, orders, numbers) if not one.draft.number.startswith(BY_NAME)]
+
+
+def list_called(meeting: Meeting, state: rules.Meeting) -> list[Recipient]:
+    """List everybody who must know when and where a meeting takes place, each once."""
+    return _list_concerned(meeting, state, state.items, ())
+
+
+def _list_concerned(
+    meeting: Meeting, state: rules.Meeting, orders: Iterable[int], numbers: Iterable[str]
+) -> list[Recipient]:
     items = {order: state.items[order] for order in orders}
     topics = Topics(
         meeting.place_path,

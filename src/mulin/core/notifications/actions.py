@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import Viewer
 from mulin.core.notifications import hearing, kinds, ports, rules
-from mulin.core.notifications.models import HEARD, HERE, Notification, Pace, Way, Wish
+from mulin.core.notifications.models import BY_NAME, HEARD, HERE, Notification, Pace, Way, Wish
 from mulin.core.notifications.policies import not_withheld, worked_by
 from mulin.core.notifications.short_forms import Short
 from mulin.core.people import queries as people
@@ -81,7 +81,8 @@ def _reach(drafts: Iterable[Draft]) -> dict[int, _Reach]:
 def _way(draft: Draft, known: dict[int, _Reach], now: datetime, *, awaited: bool = False) -> tuple[str, str]:
     """Choose an addressee's channel and frequency; an `awaited` message never gets the channel `none`."""
     if draft.person is None:
-        return (Way.CALL if draft.phone else Way.VISIT if awaited else Way.NONE), Pace.ONCE
+        sought = awaited or draft.number.startswith(BY_NAME)  # she has no slip on which she could read it
+        return (Way.CALL if draft.phone else Way.VISIT if sought else Way.NONE), Pace.ONCE
     phone, way, pace, refused = known[draft.person.pk]
     # A worker calls instead if the gateway is not configured, or if an awaited message has no channel.
     if (way in ports.PORTS and ports.port(way) is None) or (awaited and way == Way.NONE):

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from mulin.core.groups.models import Group
+from mulin.core.notifications import bare_names
 from mulin.core.notifications.actions import Draft
 from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.models import Notification
@@ -33,7 +34,7 @@ def _unit_number(unit: Group) -> str:
 
 
 def contacts(numbers: Iterable[str]) -> dict[str, Contact]:
-    """Return the contact details of the people and units behind uuid-derived numbers."""
+    """Return the contact details of the people, units and bare names behind uuid-derived numbers."""
     wanted = set(numbers)
     people = {number for number in wanted if number.startswith(PERSON)}
     # Read from the rows: after two records were merged, the number still comes from the other one.
@@ -43,7 +44,8 @@ def contacts(numbers: Iterable[str]) -> dict[str, Contact]:
         for row in rows
         if row.person
     }
-    for unit in Group.objects.select_related("place") if wanted - people else ():
+    found |= bare_names.find_contacts(wanted)
+    for unit in Group.objects.select_related("place") if any(one.startswith(UNIT) for one in wanted) else ():
         if (number := _unit_number(unit)) in wanted:
             found[number] = Contact(unit.title, unit.place.title, unit.phone, unit.uuid)
     return found

@@ -9,6 +9,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 HERE = models.Q(person__left_on=None)  # who died or moved away is told nothing, until that is taken back
+BY_NAME = "n"  # begins the number of somebody who is known only by name; register numbers are upper case
 DATED = "dates."  # begins the kind of every message of `appointments`
 
 
@@ -148,3 +149,13 @@ class Setback(models.Model):
 
     def __str__(self) -> str:
         return self.title
+
+    @classmethod
+    def describe_cause(cls, cause: str) -> str:
+        """Return a cause in words. Without one, nothing is wrong with the arrangement, but its whole has gone."""
+        return str(cls.Cause(cause).label if cause else _("所属的活动那天不办了，这一项还没有跟着改"))
+
+    @property
+    def reason(self) -> str:
+        """Return the setback's cause in words."""
+        return self.describe_cause(self.cause)

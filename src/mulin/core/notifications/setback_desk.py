@@ -51,7 +51,7 @@ def report_setbacks(request: Request, rows: Iterable[Model]) -> None:
     found = [(one, one.obstacle) for _watch, one in watching.list_dependents(rows, now) if one.obstacle]
     watching.check(now=now)
     if found:
-        named = [f"{one.title} · {obstacle.cause.label}" for one, obstacle in found[:MOST_NAMED]]
+        named = [f"{one.title} · {Setback.describe_cause(obstacle.cause)}" for one, obstacle in found[:MOST_NAMED]]
         facts = {"count": len(found), "named": _("；").join(named)}
         messages.warning(request, _("受影响的安排（%(count)s）已列入待办：%(named)s") % facts)
 

@@ -6,6 +6,8 @@ import hashlib
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
+from operator import attrgetter
+from typing import Final, Literal
 from uuid import UUID
 
 from django.db import transaction
@@ -17,7 +19,8 @@ from django.utils.functional import Promise
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.notifications import hearing, kinds, personal
+from mulin.core.notifications import actions, direct, hearing, kinds, personal
+from mulin.core.notifications.actions import Details, Draft
 from mulin.core.notifications.kinds import Wording
 from mulin.core.notifications.models import DATED, HEARD, Notification, Setback
 from mulin.core.notifications.short_forms import Form, Short
@@ -27,6 +30,7 @@ from mulin.core.records.days import local_day
 from mulin.core.registry import Registry
 
 Cause = Setback.Cause
+LEFT_BEHIND: Final = ""  # in place of a cause: what the arrangement is a part of has moved or is off
 Basis = tuple[type[Model], int | None]  # a model and a primary key
 KIND = kinds.Kind("setback", at_once=True)
 TO_HANDLE = timedelta(days=2)
@@ -36,7 +40,7 @@ TO_HANDLE = timedelta(days=2)
 class Obstacle:
     """The reason why an arrangement cannot be kept; without a `warning` for its people it is only a task."""
 
-    cause: Cause
+    cause: Cause | Literal[""]
     warning: Wording | None = None
 
 
@@ -47,6 +51,7 @@ class Arrangement:
     `title` and `detail` are shown to whoever changes what it `rests_on`, so they name no resident. `url` is
     the staff page on which it is fixed. `people` is called only when there is or was an obstacle. Those who
     got a warning get the `all_clear` when it holds again, or the one in `all_clear_after` for its cause.
+    `others` are warned like `people`: addressees without a person's record, each with the app that knows them.
     """
 
     key: str
@@ -58,6 +63,7 @@ class Arrangement:
     detail: str | Promise = ""
     obstacle: Obstacle | None = None
     people: Callable[[], Iterable[Person]] = tuple
+    others: Callable[[], Iterable[tuple[str, Draft]]] = tuple
     all_clear: Wording | None = None
     all_clear_after: Mapping[str, Wording] = field(default_factory=dict)
     link: str = ""
@@ -104,7 +110,7 @@ def register(watch: Watch) -> None:
 
 def _name_cause(task: owed.Task, _today: date) -> owed.Task:
     cause, _space, title = task.text.partition(" ")
-    return replace(task, text=f"{title} · {Cause(cause).label}")
+    return replace(task, text=f"{title} · {Setback.describe_cause(cause)}")
 
 
 class SetbackPolicy:
@@ -212,16 +218,22 @@ def _update(watch: Watch, one: Arrangement, now: datetime) -> Setback | None:
     return row
 
 
-def _list_invited_since(warnings: list[Notification], link: str) -> set[int | None]:
+def _identify_recipient(message: Notification) -> int | str:
+    return message.person_id or message.number
+
+
+def _list_invited_since(warnings: list[Notification], link: str) -> set[int | str]:
     """Return the people who got a date for the same event after a warning, and may think it is lifted."""
-    warned_at = {message.person_id: message.done_at for message in warnings if message.done_at}
-    dated = Notification.objects.filter(person__in=warned_at, link=link, outcome__in=HEARD)
+    warned_at = {_identify_recipient(message): message.done_at for message in warnings if message.done_at}
+    theirs = Q(person__in={one.person_id for one in warnings}) | Q(number__in={one.number for one in warnings})
+    dated = Notification.objects.filter(theirs, link=link, outcome__in=HEARD)
     dated = dated.filter(Q(kind__startswith=DATED) | Q(short__form=Form.DATE.value))
-    return {person for person, at in dated.values_list("person", "done_at") if at and at > warned_at[person]}
+    heard_at = ((person or number, at) for person, number, at in dated.values_list("person", "number", "done_at"))
+    return {key for key, at in heard_at if at and at > warned_at.get(key, at)}
 
 
-def _compare_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[personal.Note]]:
-    """Return a setback's pending messages that are no longer true, and the notes that are missing."""
+def _compare_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[tuple[Draft, Notification]]]:
+    """Return a setback's pending messages that are no longer true, and the unsaved ones that are missing."""
     warning = one.obstacle.warning if one.obstacle else None
     wording, about = warning or one.all_clear_after.get(row.cause, one.all_clear), reference(one.key)
     messages = list(Notification.objects.filter(about=about).order_by("pk"))
@@ -235,30 +247,30 @@ def _compare_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[p
         for message in found
         if message.outcome in HEARD or (not warning and message.announced_at and message.text != text)
     ]
-    knows = {message.person_id: message.text for message in heard}
+    knows = {_identify_recipient(message): message.text for message in heard}
     if warning and knows and one.link:
         knows |= dict.fromkeys(_list_invited_since(heard, one.link), "")
-    notes = {
-        person.pk: personal.Note(person, about, text, kind=KIND.name, short=wording.short, link=one.link)
-        for person in one.people()
-        if wording and (not person.left_on if warning else person.pk in knows) and knows.get(person.pk) != text
-    }
+    people = sorted((person for person in one.people() if not (warning and person.left_on)), key=attrgetter("pk"))
+    details, missing = Details(kind=KIND.name, short=wording.short if wording else None, link=one.link), {}
+    for app, draft in [*((direct.APP, direct.to_person(person)) for person in people), *one.others()]:
+        new = actions.build(app, draft, about, text, details)
+        key = _identify_recipient(new)
+        if wording and (warning or key in knows) and knows.get(key) != text:
+            missing[key] = draft, new
     outdated = []
     for message in found:
         if message.done_at is None:
-            note = notes.get(message.person_id or 0)
-            if note and note.text == message.text:
-                del notes[note.person.pk]
-            else:
-                outdated.append(message.pk)
-    return outdated, [notes[key] for key in sorted(notes)]
+            if message.text == text and missing.pop(_identify_recipient(message), None):
+                continue
+            outdated.append(message.pk)
+    return outdated, list(missing.values())
 
 
 def _tell(row: Setback, one: Arrangement, now: datetime) -> None:
-    outdated, notes = _compare_messages(row, one)
+    outdated, missing = _compare_messages(row, one)
     hearing.lapse_waiting(Notification.objects.filter(pk__in=outdated), now)
-    if notes:
-        personal.tell(notes, now=now, gone_too=True)
+    if missing:
+        actions.put_down(missing, now)
 
 
 def mark_handled(*, setback: Setback, by: Viewer, now: datetime) -> None:

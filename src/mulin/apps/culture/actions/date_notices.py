@@ -65,6 +65,12 @@ def find_concerned(activity: Activity, now: datetime) -> tuple[list[Person], dic
     return list(Person.with_guests.filter(found).order_by("pk")), helpers
 
 
+def list_expected_people(activity: Activity, dates: Sequence[Occasion], now: datetime) -> list[Person]:
+    """Return the people whom some dates of an activity concern, with the helpers of those dates."""
+    everybody, helpers = find_concerned(activity, now)
+    return [*everybody, *(person for row in dates for person in helpers.get(row.pk, ()))]
+
+
 def _list_closed_rooms(activity: Activity) -> tuple[str, ...]:
     """Return the names of the activity's rooms that people were warned are closed."""
     closed = Setback.objects.filter(key__startswith=f"{activity.number}/", cause=Setback.Cause.ROOM_CLOSED)

@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
-from django.db.models import Q
+from collections.abc import Collection, Iterator
+from uuid import UUID
+
+from django.db.models import Q, QuerySet
 from django.urls import reverse
 from django.utils import translation
 
 from mulin.apps.election.actions.holding import ElectionTransaction
-from mulin.apps.election.models import Election
-from mulin.core.notifications import appointments
-from mulin.core.notifications.appointments import Change, Subject
+from mulin.apps.election.models import Candidate, Election, Voter
+from mulin.core.meetings.personal_data import GONE
+from mulin.core.notifications import appointments, bare_names, direct
+from mulin.core.notifications.actions import Draft
+from mulin.core.notifications.appointments import Change, Notice, Subject
 from mulin.core.notifications.date_wording import Phrase, Slot, Style
 from mulin.core.people.models import Person
 
@@ -30,12 +35,28 @@ def get_slot(held: ElectionTransaction) -> Slot:
     return Slot(held.state.starts_at, place=held.state.room)
 
 
+def _find_arranged(row: Election) -> QuerySet[Voter]:
+    return row.voters.filter(Q(holder__isnull=False) | Q(held__isnull=False) | Q(box__mobile=True)).order_by("pk")
+
+
 def list_concerned(row: Election) -> list[Person]:
     """Return the candidates, and the voters who have arranged something: a proxy, or the mobile box."""
     standing = row.candidates.filter(withdrawn=False).select_related("person")
-    arranged = row.voters.filter(Q(holder__isnull=False) | Q(held__isnull=False) | Q(box__mobile=True))
-    people = [one.person for one in standing] + [one.person for one in arranged.select_related("person").order_by("pk")]
+    people = [one.person for one in standing] + [one.person for one in _find_arranged(row).select_related("person")]
     return [person for person in people if person]
+
+
+def list_unregistered(row: Election) -> list[tuple[str, Draft]]:
+    """Return, with their app, the candidates and voters concerned who are known only by name."""
+    lists = row.candidates.filter(withdrawn=False), _find_arranged(row)
+    lines = [line for rows in lists for line in rows.filter(person=None).exclude(name=GONE).values_list("uuid")]
+    return [(direct.APP, bare_names.address_line(line, row.place.path)) for (line,) in dict.fromkeys(lines)]
+
+
+def find_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
+    """Yield the uuid and name of the given candidates, with the note that tells namesakes apart, and voters."""
+    yield from ((one.uuid, str(one)) for one in Candidate.objects.filter(uuid__in=lines))
+    yield from Voter.objects.filter(uuid__in=lines).values_list("uuid", "name")
 
 
 def announce_date(held: ElectionTransaction, before: Slot, after: Slot | None, why: str = "") -> None:
@@ -44,4 +65,5 @@ def announce_date(held: ElectionTransaction, before: Slot, after: Slot | None, w
         subject = Subject(held.number, STYLE, str(held.row), reverse("election:election", args=[held.number]))
     change = Change("vote", before, after, why)
     notices = appointments.for_people(list_concerned(held.row), subject, change)
+    notices += [Notice(draft, subject, change, app) for app, draft in list_unregistered(held.row)]
     appointments.announce(notices, now=held.writer.now, bystanders=[(subject, change)])

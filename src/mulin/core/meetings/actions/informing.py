@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from uuid import UUID
 
 from django.db.models import Q, QuerySet
 from django.urls import reverse
@@ -18,7 +19,8 @@ from mulin.core.meetings.models import Listed, Meeting
 from mulin.core.meetings.rules import Phase
 from mulin.core.meetings.styles import CALL, MEETING
 from mulin.core.news import moment
-from mulin.core.notifications import appointments, hearing, kinds, personal, retracting
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications import appointments, bare_names, direct, hearing, kinds, personal, retracting
 from mulin.core.notifications.actions import Details
 from mulin.core.notifications.appointments import Change, Notice, Subject
 from mulin.core.notifications.date_wording import Slot
@@ -35,6 +37,8 @@ def inform(meeting: Meeting, before: rules.Meeting, after: rules.Meeting, now: d
     number = meeting.thread.number
     if before.starts_at and _when(before) != _when(after):  # nobody is to be rung up with a day that no longer holds
         hearing.lapse_waiting(_calls(number).filter(kind=""), now)
+    if struck := [bare_names.encode_line(UUID(line)) for line in before.roll.keys() - after.roll.keys()]:
+        hearing.lapse_waiting(Notification.objects.filter(number__in=struck).exclude(text__startswith=OFF), now)
     if after.phase is Phase.NOTICED and (_when(before), _who(before)) != (_when(after), _who(after)):
         _call(meeting, before, after, now)
     if _numbers(before) - _numbers(after):
@@ -74,11 +78,22 @@ def _uncall(meeting: Meeting, before: rules.Meeting, after: rules.Meeting, now: 
     retracting.retract(_calls(meeting.thread.number).filter(theirs), text=text, now=now)
 
 
+def _word_request(name: str) -> str:
+    """Return the start of a message for a name whose line is deleted, so that only the text can say who is meant."""
+    return f"{OFF}请转告{name}，"
+
+
 def _drop_relisted(rows: Sequence[Notification], _now: datetime) -> dict[int, None]:
     """She is on the list after all: put back, or the line that went was that of her second record."""
     lines = Listed.objects.filter(meeting__thread__number__in={row.about for row in rows})
-    listed = set(lines.values_list("meeting__thread__number", "person"))
-    return {row.pk: None for row in rows if (row.about, row.person_id) in listed}
+    found = list(lines.values_list("meeting__thread__number", "person", "name"))
+    listed = {(number, person) for number, person, _name in found if person}
+    named = {(number, _word_request(name)) for number, _person, name in found}
+    return {
+        row.pk: None
+        for row in rows
+        if (row.about, row.person_id) in listed or (row.about, row.text.partition("“")[0]) in named
+    }
 
 
 STRUCK_OFF = kinds.Kind("meetings.struck_off", reword=_drop_relisted)
@@ -101,6 +116,19 @@ def retract_call(meeting: Meeting, state: rules.Meeting, person: Person, now: da
         personal.tell([note], now=now)
 
 
+def retract_call_by_name(meeting: Meeting, state: rules.Meeting, line: Listed, now: datetime) -> None:
+    """Ask a worker to tell somebody known only by name, who has heard the call, that she need not come."""
+    if state.phase is not Phase.NOTICED or state.starts_at is None or state.starts_at <= now:
+        return
+    number, draft = meeting.thread.number, bare_names.address_line(line.uuid, meeting.place_path)
+    if hearing.heard([number]).filter(number=draft.number).exists():
+        text = f"{_word_request(line.name)}“{brief(state.title)}”的名单上没有这一位了，不用专门来。"
+        # A namesake who stays on the roll must not count as her being put back.
+        has_namesake = meeting.roll.filter(name=line.name).exclude(uuid=line.uuid).exists()
+        details = Details(kind="" if has_namesake else STRUCK_OFF.name, until=state.starts_at)
+        notifications.tell(app=direct.APP, about=number, text=text, drafts=[draft], now=now, details=details)
+
+
 def _calls(number: str) -> QuerySet[Notification]:
     return Notification.objects.filter(about=number, text__startswith=CALL)
 
@@ -121,7 +149,7 @@ def _call(meeting: Meeting, before: rules.Meeting, after: rules.Meeting, now: da
     was, slot = _get_slot(before), _get_slot(after)
     if slot is None or (slot.starts <= now and (was is None or was.starts <= now)):  # written down from paper
         return
-    number, concerned = meeting.thread.number, audience.of(meeting, after, after.items)
+    number, concerned = meeting.thread.number, audience.list_called(meeting, after)
     if _when(before) == _when(after):
         where, was = f"{CALL}{moment(localtime(slot.starts, ZONE))}，在{after.room}开", None
         told = Notification.objects.filter(Q(text__startswith=where) | Q(text__startswith=OFF), about=number)
@@ -140,7 +168,7 @@ def _call_off(meeting: Meeting, before: rules.Meeting, after: rules.Meeting, now
     number, title, was = meeting.thread.number, brief(after.title), _get_slot(before)
     if after.phase is Phase.CANCELLED and before.phase is Phase.NOTICED and was and was.starts > now:
         change = Change("sitting", was, None, quote(after.summary))
-        _announce(meeting, after.title, audience.of(meeting, after, after.items), change, now)
+        _announce(meeting, after.title, audience.list_called(meeting, after), change, now)
         return
     if before.phase is Phase.NOTICED:
         appointments.drop([number], now=now)
@@ -151,5 +179,5 @@ def _call_off(meeting: Meeting, before: rules.Meeting, after: rules.Meeting, now
     if after.phase in off:
         text, news, note = off[after.phase]
         details = Details(short=Short(news, title=title, note=note))
-        concerned = audience.of(meeting, after, after.items)
+        concerned = audience.list_called(meeting, after)
         audience.tell(concerned, about=number, text=f"“{title}”{text}", now=now, details=details)

@@ -128,6 +128,8 @@ def strike_off(*, number: str, listed: uuid.UUID, by: Viewer, now: datetime, key
             held.apply_entry("struck_off", {"listed": str(listed)})
             if line and line.person:
                 informing.retract_call(held.meeting, held.state, line.person, now)
+            elif line:
+                informing.retract_call_by_name(held.meeting, held.state, line, now)
 
 
 def publish_name(*, number: str, listed: uuid.UUID, named: bool, by: Viewer, now: datetime) -> None:

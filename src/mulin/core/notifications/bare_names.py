@@ -1,0 +1,43 @@
+"""Addressing somebody whom a list knows only by name, such as an unregistered candidate.
+
+Her messages go to the call list as unreachable, which makes them a task. They hold the uuid of her line, not her
+name, so two people of one name stay apart and no record of a person is made.
+"""
+
+from __future__ import annotations
+
+from base64 import urlsafe_b64decode, urlsafe_b64encode
+from collections.abc import Callable, Collection, Iterable
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.core.notifications.actions import Draft
+from mulin.core.notifications.contacts import Contact
+from mulin.core.notifications.models import BY_NAME
+from mulin.core.registry import Registry
+
+FindNames = Callable[[Collection[UUID]], Iterable[tuple[UUID, str]]]
+_sources: Registry[str, FindNames] = Registry()
+
+
+def register(app: str, find_names: FindNames) -> None:
+    """Register an app's function that returns the uuid and name of those of the given lines that are its own."""
+    _sources.add(app, find_names)
+
+
+def encode_line(line: UUID) -> str:
+    """Return the number under which a line's messages are listed; in hex a uuid would not fit the column."""
+    return BY_NAME + urlsafe_b64encode(line.bytes).decode().rstrip("=")
+
+
+def address_line(line: UUID, place_path: str) -> Draft:
+    """Return the name on a line as an addressee, to be reached by the workers of the given place."""
+    return Draft(encode_line(line), None, place_path)
+
+
+def find_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
+    """Return the name behind each number that stands for a line; a line that is gone still gets a row."""
+    lines = {UUID(bytes=urlsafe_b64decode(f"{one[1:]}==")): one for one in numbers if one.startswith(BY_NAME)}
+    names = {line: name for find in _sources.values() for line, name in find(lines)} if lines else {}
+    return {number: Contact(names.get(line) or _("已移出名单的人"), "", "", line) for line, number in lines.items()}
