@@ -54,6 +54,8 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
     payouts.withdraw(payout=plan, why="还没有发", **acting())
     floor.revoke(number=resolution, reason="重议", **acting())
     assert (portions(), Payout.objects.get().state) == ({}, "draft")
+    waiting = Notification.objects.filter(about=plan.thread.number, done_at=None)
+    assert [one.text for one in waiting] == ["“年度分配”的决议撤销了，先不发。"] * 4
 
 
 def by_card(person) -> Client:

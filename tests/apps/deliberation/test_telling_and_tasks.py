@@ -24,7 +24,8 @@ from mulin.core.meetings.queries import state
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.day_corrections import correct_days
+from mulin.core.records.days import end_of, local_day
 from tests import world
 from tests.apps.deliberation.followed import findings, tasks, told
 from tests.apps.deliberation.story import Story, hang
@@ -175,3 +176,29 @@ def test_notice_and_material_are_asked_for_before_it_is_too_late(story: Story) -
     meetings.call(starts_at=start, room="三楼", **how)
     assert days_before() == 3
     assert not findings()
+
+
+def list_waiting(word: str) -> list[str]:
+    rows = Notification.objects.filter(person__name="王桂芳", done_at=None, text__contains=word)
+    return list(rows.values_list("text", flat=True))
+
+
+def test_a_reminder_and_the_call_for_objections_leave_the_list_when_they_are_overtaken(story: Story) -> None:
+    assert not list_waiting("有异议可以")
+    informing.remind(now=story.start + timedelta(days=17))
+    assert len(list_waiting("日子到了")) == 1
+    actions.revoke(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
+    assert not list_waiting("日子到了")
+
+
+def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given(story: Story) -> None:
+    now = timezone.now()
+    hang(story, now)
+    row = Resolution.objects.get(state="posted")
+    first = set(Notification.objects.filter(about=story.waiting, done_at=None).values_list("number", "stale_at"))
+    assert {stale_at for _number, stale_at in first} == {end_of(row.posted_until)}
+    correct_days(row=row, days={"resolution_posted_0": now - timedelta(days=1)}, by=story.keeper, now=now)
+    last = row.posted_until - timedelta(days=1)
+    waiting = Notification.objects.filter(about=story.waiting, done_at=None)
+    assert sorted(one.number for one in waiting) == sorted(number for number, _stale_at in first)
+    assert all(f"张贴的日子更正了：贴在北门，公示到{last.month}月{last.day}日" in one.text for one in waiting)

@@ -11,6 +11,7 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.actions.holding import resolution_transaction
+from mulin.apps.deliberation.actions.informing import announce_corrected_period
 from mulin.apps.deliberation.actions.resolutions import put_off_duties
 from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.rules import counting, room
@@ -41,6 +42,8 @@ def _follow(row: Resolution, _was: Mapping[str, Any], writer: Writer) -> None:
     with resolution_transaction(row.thread.number, by=writer.by, now=writer.now) as held:
         if held.state.state == Resolution.State.POSTED and held.state.posted_until:
             put_off_duties(held, held.state.posted_until)
+            if held.state.posted_until != held.row.posted_until:
+                announce_corrected_period(held, held.state.posted_until)
 
 
 register(

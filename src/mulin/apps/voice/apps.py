@@ -45,13 +45,14 @@ class VoiceConfig(AppConfig):
         from mulin.apps.voice.wechat import media  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.meetings.beforehand import register as register_meeting_input  # noqa: PLC0415
-        from mulin.core.notifications import contacts  # noqa: PLC0415
+        from mulin.core.notifications import contacts, kinds  # noqa: PLC0415
         from mulin.core.people import search as people  # noqa: PLC0415
         from mulin.core.records import entry_text  # noqa: PLC0415
 
         policies.register()
         group_posts.register()
         contacts.register(passing_on.APP, passing_on.contacts)
+        kinds.register(passing_on.ASSESSMENT)
         learning.register()
         recordings.register()
         personal_data.register()

@@ -16,7 +16,7 @@ from mulin.apps.collective.rules import sharing
 from mulin.apps.collective.wording import day, yuan
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import direct
+from mulin.core.notifications import direct, personal
 from mulin.core.notifications.short_forms import Short
 from mulin.core.records import money
 from mulin.core.refusals import need
@@ -64,6 +64,7 @@ def plan(
 
 def _tell(held: BooksTransaction, row: Payout, text: str, news: str) -> None:
     """Notify a payout's recipients, omitting amounts because a go-between may read the message aloud."""
+    personal.withdraw([row.thread.number], now=held.writer.now)  # each decision replaces the one before
     living = row.portions.filter(stake__person__left_on=None).select_related("stake__person")
     drafts = [direct.to_person(one.stake.person) for one in living.order_by("pk") if one.stake.person]
     about, details = row.thread.number, notifications.Details(short=Short(news, title=row.title))

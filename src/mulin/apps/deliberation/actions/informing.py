@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from django.db.models import Exists, OuterRef, Q
@@ -31,13 +31,14 @@ from mulin.core.meetings import audience, rules
 from mulin.core.meetings.audience import Recipient, Topics, brief, quote
 from mulin.core.meetings.models import AgendaItem, Attendance
 from mulin.core.news import day
-from mulin.core.notifications import direct
-from mulin.core.notifications.actions import Details, Draft
+from mulin.core.notifications import direct, personal
+from mulin.core.notifications.actions import PLAIN, Details, Draft
 from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.short_forms import Form, Short
-from mulin.core.records.days import local_day
+from mulin.core.records.days import end_of, local_day
 
 APP = "deliberation"
+POSTED, DUE = "resolution.posted", "resolution.due"  # kinds of message that later steps overtake
 TITLE = 20  # characters of a resolution that name it in a provider's template
 _ITEMS = AgendaItem.objects.values_list(
     "meeting__thread__number", "order", "meeting", Exists(Attendance.objects.filter(meeting=OuterRef("meeting")))
@@ -108,7 +109,7 @@ def _on(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tu
     return [row[2:] for row in rows.values_list("meeting", "order", *columns) if row[:2] in items]
 
 
-def _tell(held: ResolutionTransaction, news: str, short: Short, *, on_matters: Iterable[str] = ()) -> None:
+def _tell(held: ResolutionTransaction, news: str, short: Short, *, on_matters: Iterable[str] = (), details: Details = PLAIN) -> None:
     """Send news of a resolution to everyone concerned with its agenda item or its matters.
 
     `on_matters` are matters on which the same news was just written: their speakers already hear of it
@@ -121,13 +122,31 @@ def _tell(held: ResolutionTransaction, news: str, short: Short, *, on_matters: I
     told = {one.key for one in audience.of(row.meeting, state, (), numbers) if one.follows_matter} if numbers else set()
     everybody = audience.of(row.meeting, state, [row.motion.order], held.state.matters)
     text = f"决议“{brief(row.text, 40)}”{news}"
-    details = Details(short=replace(short, title=short.title or brief(row.text, TITLE)))
+    details = replace(details, short=replace(short, title=short.title or brief(row.text, TITLE)))
     others = [one for one in everybody if one.key not in told]
     audience.tell(others, about=row.thread.number, text=text, now=held.writer.now, details=details)
 
 
 def _duties(rows: Iterable[Duty]) -> str:
     return "；".join(f"{one.owner.name}{day(one.due_on)}前{quote(one.what)}" for one in rows)
+
+
+def _withdraw_waiting(held: ResolutionTransaction, *kinds: str) -> None:
+    for kind in kinds:
+        personal.withdraw([held.row.thread.number], now=held.writer.now, kind=kind)
+
+
+def announce_corrected_period(held: ResolutionTransaction, last: date) -> None:
+    """Tell the people concerned the last day for objections after the day of posting was corrected."""
+    _withdraw_waiting(held, POSTED)
+    where, ends = quote(held.state.posted_where), end_of(last)
+    if ends <= held.writer.now:
+        news, short = f"公示到{day(last)}，已经满了。", Short(f"决议公示到{day(last)}，已经满了")
+    else:
+        news = f"贴在{where}，公示到{day(last)}。有异议可以到窗口说、写条子，或者在网上提。"
+        short = Short(f"决议公示改到{day(last)}，可提异议", Form.ANSWER, event="可提异议", when=last, place=where)
+    details = Details(kind=POSTED, until=ends if ends > held.writer.now else None)
+    _tell(held, f"张贴的日子更正了：{news}", short, details=details)
 
 
 def posted(held: ResolutionTransaction) -> None:
@@ -137,11 +156,13 @@ def posted(held: ResolutionTransaction) -> None:
     news = f"决议公示到{day(state.posted_until)}，可提异议"
     short = Short(news, Form.ANSWER, event="可提异议", when=state.posted_until, place=quote(state.posted_where))
     where = f"贴在{quote(state.posted_where)}，公示到{day(state.posted_until)}。"
-    _tell(held, f"{where}有异议可以到窗口说、写条子，或者在网上提。", short)
+    details = Details(kind=POSTED, until=end_of(state.posted_until))
+    _tell(held, f"{where}有异议可以到窗口说、写条子，或者在网上提。", short, details=details)
 
 
 def in_force(held: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is in force, listing each duty's unit and deadline."""
+    _withdraw_waiting(held, POSTED)
     numbers = {duty.number for duty in held.state.duties.values()}
     duties = _duties(held.row.duties.select_related("owner").order_by("due_on", "pk"))
     _tell(
@@ -151,7 +172,9 @@ def in_force(held: ResolutionTransaction) -> None:
 
 def done(held: ResolutionTransaction, name: str, how: str = "") -> None:
     """Notify the people concerned that a duty of a resolution is done."""
-    duty = held.state.duties[name]
+    duty, today = held.state.duties[name], local_day(held.writer.now)
+    if not any(one.due <= today for one in held.state.left):
+        _withdraw_waiting(held, DUE)
     short = Short("决议里的这一项办完了", title=brief(duty.what, TITLE), note=quote(how))
     _tell(held, f"里的“{brief(duty.what)}”办完了。{quote(how)}", short, on_matters=[duty.number])
 
@@ -166,6 +189,7 @@ def explained(held: ResolutionTransaction, number: str) -> None:
 
 def revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
     """Notify the people concerned that a resolution was revoked, and why."""
+    _withdraw_waiting(held, POSTED, DUE)
     _tell(
         held,
         f"撤销了：{quote(held.state.why)}。",
@@ -185,7 +209,8 @@ def remind(*, now: datetime) -> None:
             rows = due.filter(resolution=held.row)
             if duties := _duties(rows.select_related("owner").order_by("pk")):
                 rows.update(reminded_at=now)
-                _tell(held, f"定的日子到了，还没有记办完：{duties}。", Short("决议定的日子到了，还没办完", note=duties))
+                short = Short("决议定的日子到了，还没办完", note=duties)
+                _tell(held, f"定的日子到了，还没有记办完：{duties}。", short, details=Details(kind=DUE))
 
 
 def opinion_answered(row: Opinion, now: datetime) -> None:

@@ -28,7 +28,7 @@ from mulin.core.meetings.models import Capacity, Meeting
 from mulin.core.meetings.queries import OVER
 from mulin.core.meetings.queries.procedures import rules_on
 from mulin.core.meetings.rooms import need_open
-from mulin.core.notifications import appointments
+from mulin.core.notifications import appointments, personal
 from mulin.core.places.permission import need_at
 from mulin.core.places.queries import community_of
 from mulin.core.records import idempotency
@@ -194,6 +194,7 @@ def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = ""
         if held.is_replay:
             return
         held.apply_entry("election_cancelled", {"reason": line(reason, 200, _("请写为什么取消。"))})
+        personal.withdraw([number], now=now)  # nominations, proxies and the mobile box have ended with it
         if held.state.starts_at > now:
             announce_date(held, get_slot(held), None, held.state.cancelled)
         else:

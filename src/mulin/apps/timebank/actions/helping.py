@@ -152,8 +152,9 @@ def plan(*, said: Plan, place_path: str, by: Viewer, now: datetime, row: Help | 
         if said.from_card and row.redeemed:
             longer = _("本人只兑换了 %(time)s。请约短一些，或者不用卡里的时间。") % {"time": spoken(row.redeemed)}
             need(said.ends - said.starts <= timedelta(minutes=row.redeemed), longer)
-        if again:
+        if row.pk:  # also the promise that somebody will ring to arrange it
             notices.outdated(row, now)
+        if again:
             notices.called_off(row, now, by=by)
         row.remember(row.arranger)
         row.arranger, row.risky, row.insurance = known_as(by), said.risky, tidy(said.insurance)[:120]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from django.urls import reverse
 from django.utils import translation
@@ -12,15 +13,19 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import timeline
 from mulin.apps.voice.queries.staff import registered_as
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import direct, following
+from mulin.core.notifications import direct, following, kinds
 from mulin.core.notifications.actions import Details, Draft
 from mulin.core.notifications.contacts import Contact
+from mulin.core.notifications.models import Notification
 from mulin.core.notifications.short_forms import Short
 from mulin.core.people.phone import digits
 from mulin.core.places.normal import name_key
 from mulin.core.records.writing import Line, Writer
 
 APP = "voice"
+ASSESSMENT = kinds.Kind("voice.assessment", at_once=True)  # a weekly digest would use up her days to answer
+OPENS_ASSESSMENT, ENDS_ASSESSMENT = frozenset({"delivered", "explained"}), frozenset({"settled", "reopened"})
+REQUEST = "，请反映人评一评"
 NOT_TOLD = frozenset(
     {
         "acceptance_taken_back",  # told only to who heard of the yes
@@ -87,11 +92,24 @@ def _behind(matter: int) -> list[Voice]:
     return list(STANDING.filter(links__matter_id=matter, links__undone_at=None))
 
 
+def _remove_request_to_assess(number: str) -> None:
+    """Take the request to assess out of the waiting messages of a matter; what the unit reported is still news."""
+    rows = list(Notification.objects.filter(about=number, done_at=None, text__contains=REQUEST))
+    for row in rows:
+        row.text = row.text.replace(REQUEST, "")
+        if "news" in row.short:
+            row.short["news"] = row.short["news"].replace(REQUEST, "")
+    Notification.objects.bulk_update(rows, ["text", "short"])
+
+
 def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
     """Notify a matter's speakers and followers of its new entries, in Chinese."""
     told = [line for line in said if line.verb not in NOT_TOLD]
     if not told:
         return
+    verbs = {line.verb for line in told}
+    if verbs & ENDS_ASSESSMENT:
+        _remove_request_to_assess(matter.thread.number)
     voices = _behind(matter.pk)
     followers = following.people(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
@@ -101,7 +119,8 @@ def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
         link = reverse("voice:thread", args=[matter.thread.number]) if matter.thread.public else ""
         details = _build_details(told, matter.title, link)
     speakers = drafts(voices)
-    notifications.tell(app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=details)
+    hers = replace(details, kind=ASSESSMENT.name) if verbs & OPENS_ASSESSMENT else details
+    notifications.tell(app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=hers)
     spoke = {draft.person for draft in speakers}
     others = [direct.to_person(one) for one in followers if one not in spoke]
     notifications.tell(
