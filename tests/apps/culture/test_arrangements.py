@@ -230,7 +230,7 @@ def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, ste
     assert LEFT in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
     assert tasks(world) == [LEFT]
     assert LEFT.partition(" · ")[2] in worker.get(f"/desk/setbacks/{Setback.objects.get().uuid}/").text
-    warning = f"“百家宴”：“睦邻节”{name_day(3)}不办了，这一项办不办还没有定。去以前请先打电话问社区。"
+    warning = f"“百家宴”：“睦邻节”有变动，{name_day(3)}这一项办不办还没有定。去以前请先打电话问社区。"
     assert ring(world.wang, at(0, 11)) == [warning]
     move_to(festival, 3)
     assert tasks(world, at(0, 12)) == []

@@ -75,7 +75,7 @@ class FestivalDays:
             rests_on, obstacle, when = [row.pk for row in self._find_around(part, day)], None, brief_time(day)
             seq, order = (0, 0) if rests_on else self.histories[festival.thread_id].given_up.get(day, (0, 0))
             if seq and any(self.histories[part.thread_id].arranged.get(row.order, 0) < seq for row in own):
-                text = f"“{part.title}”：“{festival.title}”{when}不办了，这一项办不办还没有定。去以前请先打电话问社区。"
+                text = f"“{part.title}”：“{festival.title}”有变动，{when}这一项办不办还没有定。去以前请先打电话问社区。"
                 short = Short(f"{when}可能不办，请先打电话", title=part.title)
                 rests_on, obstacle = [self.keys[festival.pk, order]], Obstacle(LEFT_BEHIND, Wording(text, short))
             yield replace(
