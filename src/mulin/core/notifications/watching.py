@@ -260,9 +260,11 @@ def _compare_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[t
     outdated = []
     for message in found:
         if message.done_at is None:
-            if message.text == text and missing.pop(_identify_recipient(message), None):
-                continue
-            outdated.append(message.pk)
+            key = _identify_recipient(message)
+            if key in missing and message.text == text:
+                del missing[key]
+            else:
+                outdated.append(message.pk)
     return outdated, list(missing.values())
 
 
