@@ -251,3 +251,13 @@ def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_become
     assert [task.text for task in tasks] == [""]
     assert not Notification.objects.filter(text__contains="装修公司").exists()
     assert Party.objects.get(order=2).person is None
+
+
+@pytest.mark.parametrize("ending", ["refused", "given up"])
+def test_a_party_without_a_telephone_hears_once_that_the_mediation_is_over(town, how, ending):
+    for _press in range(2):
+        if ending == "refused":
+            actions.answer(party=1, answer="no", key="once", **how)
+        else:
+            actions.end(text="谈不拢", key="once", **how)
+    assert dict(read_call_list(town.secretary, NOW))["装修公司"].count("调解终止了") == 1

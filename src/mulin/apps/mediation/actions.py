@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.mediation import rules
 from mulin.apps.mediation.models import Case, Note
+from mulin.apps.mediation.notices import address_parties
 from mulin.apps.mediation.policies import VERB
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -150,6 +151,15 @@ def _case_transaction(
         yield held
 
 
+def _announce_end_to_bare_names(file: _CaseTransaction) -> None:
+    """Have a worker tell the parties without a record that it is over; the mediator's own task has ended."""
+    if file.case.phase == "ended" and not file.is_replay:
+        with translation.override("zh-hans"):
+            text = NEWS["ended"].format(other_ways=rules.OTHER_WAYS)
+        recipients = map(audience.Recipient, address_parties(file.case.parties.filter(person=None)))
+        audience.tell(recipients, about=file.case.thread.number, text=text, now=file.writer.now)
+
+
 def open_case(
     *,
     place: Place,
@@ -183,6 +193,7 @@ def answer(*, number: str, party: int, answer: str, by: Viewer, now: datetime, k
     """Record that a party accepts the mediator, in `private` or `public`; the answer `no` ends the case."""
     with _case_transaction(number, by=by, now=now, key=key, party=party) as file:
         file.apply_entry("party_answered", {"party": party, "answer": answer})
+        _announce_end_to_bare_names(file)
 
 
 def add_party(*, number: str, who: Who, by: Viewer, now: datetime, key: str = "") -> None:
@@ -270,3 +281,4 @@ def end(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> 
     """End a mediation without an agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         file.record_note("mediation_ended", Note.Kind.OUTCOME, text)
+        _announce_end_to_bare_names(file)

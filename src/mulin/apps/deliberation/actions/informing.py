@@ -109,7 +109,9 @@ def _on(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tu
     return [row[2:] for row in rows.values_list("meeting", "order", *columns) if row[:2] in items]
 
 
-def _tell(held: ResolutionTransaction, news: str, short: Short, *, on_matters: Iterable[str] = (), details: Details = PLAIN) -> None:
+def _tell(
+    held: ResolutionTransaction, news: str, short: Short, *, on_matters: Iterable[str] = (), details: Details = PLAIN
+) -> None:
     """Send news of a resolution to everyone concerned with its agenda item or its matters.
 
     `on_matters` are matters on which the same news was just written: their speakers already hear of it
