@@ -10,6 +10,5 @@ class MicrophonePolicyMiddleware(MiddlewareMixin):
     """Middleware that lets this site's own pages, but no embedded content, ask for the microphone."""
 
     def process_response(self, _request: HttpRequest, response: HttpResponse) -> HttpResponse:
-        """Add the header."""
         response.headers.setdefault("Permissions-Policy", "microphone=(self)")
         return response

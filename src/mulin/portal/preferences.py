@@ -44,7 +44,6 @@ class PreferencesMiddleware:
         self.get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
-        """Answer in the visitor's language."""
         code = language_of(request)
         with translation.override(code):
             request.LANGUAGE_CODE = code

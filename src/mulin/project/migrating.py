@@ -19,7 +19,6 @@ OWNER_URL = "MULIN_MIGRATE_URL"
 
 
 def add_parser(commands: Any) -> None:
-    """Add `migrate` to the subcommands."""
     one = commands.add_parser("migrate", help="bring the database up to date")
     one.set_defaults(run=run)
 

@@ -9,7 +9,6 @@ from mulin.project.ready import prepare
 
 
 def add_parser(commands: Any) -> None:
-    """Add `reindex` to the subcommands."""
     one = commands.add_parser("reindex", help="build the search index anew")
     one.set_defaults(run=run)
 

@@ -19,7 +19,6 @@ FORMS = ("news", "date", "moved", "cancelled", "answer", "due", "alarm")
 
 
 def add_parser(commands: Any) -> None:
-    """Add `send-test` to the subcommands."""
     one: argparse.ArgumentParser = commands.add_parser("send-test", help="send a test message through a gateway")
     one.add_argument("to", help="a mobile number, an e-mail address or a WeChat openid")
     one.add_argument("--way", choices=WAYS, help="without it, as the address suggests")

@@ -19,7 +19,6 @@ ROLE = "steward"
 
 
 def add_parser(commands: Any) -> None:
-    """Add `steward` to the subcommands."""
     one: argparse.ArgumentParser = commands.add_parser("steward", help="a one-time first password for a steward")
     one.add_argument("name", help="her name, as colleagues see it")
     one.add_argument("--login", default=LOGIN, metavar="LOGIN", help=f"her login name, without it: {LOGIN}")

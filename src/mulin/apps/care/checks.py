@@ -49,6 +49,5 @@ def _visits() -> Iterator[int | Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("结对", Pair.objects.filter(state=ACTIVE).count, _pairs))
     checks.register(checks.Check("走访", Visit.objects.filter(state=Visit.State.CONFIRMED).count, _visits))

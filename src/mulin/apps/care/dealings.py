@@ -34,5 +34,4 @@ def _visits(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
 
 
 def register() -> None:
-    """Name the part of this app."""
     dealings.register("care", _visits, dealings.Topic.VISITS)

@@ -40,5 +40,4 @@ def tell(line: Line) -> tuple[str, str]:
 
 
 def register() -> None:
-    """Tell the threads of care."""
     entry_text.register((KIND,), tell)

@@ -24,5 +24,4 @@ def _visits(place: str, since: date, until: date) -> int | None:
 
 
 def register() -> None:
-    """Name them."""
     figures.register(Figure("visits", _("核实过的走访"), _visits))

@@ -94,7 +94,6 @@ def _figures(person: Person) -> Iterator[Figure]:
 
 
 def register() -> None:
-    """Name the part of this app."""
     moves = (
         "care.Ask.person",
         "care.Emergency.person",

@@ -58,5 +58,4 @@ def pieces(span: Span) -> Iterator[Piece]:
 
 
 def register() -> None:
-    """Offer it to the newspaper."""
     news.register("care", pieces)

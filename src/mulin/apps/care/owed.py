@@ -92,7 +92,6 @@ def _untrained(viewer: Viewer, now: datetime) -> QuerySet[Helper]:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         _follow_ups("care.danger", _("立即核实"), Q(kind__in=URGENT), urgent=True),
         _follow_ups("care.follow_up", _("跟进帮扶"), ~Q(kind__in=[*URGENT, FollowUp.Kind.FOUND])),

@@ -110,7 +110,6 @@ def _busy() -> QuerySet[Any, Any]:
 
 
 def register() -> None:
-    """Name the part of this app."""
     personal_data.register(
         "care",
         gettext_lazy("帮扶"),

@@ -29,7 +29,6 @@ class _Policy:
         return Q(person__uuid=viewer.person)
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
         own = self.own(viewer) if viewer.person else _none()
         return rows.filter(own | viewer.scope(VERB, self.path))
 
@@ -106,7 +105,6 @@ class RunPolicy:
     """Access to pairing runs: care workers whose scope covers the run's whole place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows.filter(viewer.scope(VERB))
 
     def may(self, viewer: Viewer, verb: str, row: Run) -> bool:
@@ -118,7 +116,6 @@ class ContactPolicy:
     """Access to household contacts, which are public."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows
 
     def may(self, viewer: Viewer, verb: str, row: Contact) -> bool:
@@ -134,7 +131,6 @@ class EmergencyPolicy:
     """Access to emergency accesses: the worker who opened one, for a day, and the reviewers of the place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
         opened = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _none()
         return rows.filter(opened | viewer.scope(TRUST, "person__place_path"))
 
@@ -144,7 +140,6 @@ class EmergencyPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Assessment, AssessmentPolicy())
     gate.register(Helper, HelperPolicy())
     gate.register(Pair, PairPolicy())

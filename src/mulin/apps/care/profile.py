@@ -73,6 +73,5 @@ def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.Pro
 
 
 def register() -> None:
-    """Add this app's sources."""
     profile.register("care", _build_profile)
     profile.register_visits("care", _find_last_visits, verb=VERB, since=_match_visited)

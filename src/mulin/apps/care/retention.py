@@ -46,7 +46,6 @@ def _emergencies(now: datetime, days: int) -> QuerySet[Emergency]:
 
 
 def register() -> None:
-    """Name the classes of this app."""
     plain = retention.delete
     welfare = _("帮困救助的材料留三十年（村级档案管理办法附表）")
     title = _("过去的帮扶评估")

@@ -56,7 +56,6 @@ def _list_inferred() -> Iterator[Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(
         checks.Check("集体资产", lambda: sum(model.objects.count() for model in MODELS), _compare, _list_inferred)
     )

@@ -92,5 +92,4 @@ def describe(line: Line) -> str:
 
 
 def register() -> None:
-    """Name the teller."""
     entry_text.register(KINDS, lambda line: (str(TELL[line.verb]), line.payload.get("sha256") or describe(line)))

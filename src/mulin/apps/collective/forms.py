@@ -83,7 +83,6 @@ def _public_number(text: str) -> str:
 
 
 def offer(form: forms.Form, name: str, choices: Iterable[tuple[Any, Any]]) -> None:
-    """Set the choices of a field."""
     form.fields[name].choices = list(choices)  # type: ignore[attr-defined]
 
 

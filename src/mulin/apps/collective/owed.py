@@ -72,7 +72,6 @@ def _kind(name: str, title: Any, page: str, query: str = "", **more: Any) -> owe
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         _kind(
             "rent",

@@ -38,7 +38,6 @@ class Hers:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Books, gate.Public(VERB))
     for model in (Asset, Contract, Payout, Statement):
         gate.register(model, gate.Public(VERB, "books__place_path"))

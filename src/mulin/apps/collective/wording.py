@@ -40,7 +40,6 @@ def day(value: date | str) -> str:
 
 
 def span(first: date | str, last: date | str) -> str:
-    """From a day to a day."""
     return _("%(first)s至%(last)s") % {"first": day(first), "last": day(last)}
 
 

@@ -127,7 +127,6 @@ def _lines(person: Person) -> Iterator[Row]:
 
 
 def register() -> None:
-    """Name all of it."""
     gate.register(Association, AssociationPolicy())
     entry_text.register([THREAD], _tell)
     checks.register(checks.Check("社团", Association.objects.count, _check))

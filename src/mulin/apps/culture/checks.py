@@ -98,5 +98,4 @@ def _activities() -> Iterator[int | checks.Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("活动", Activity.objects.count, _activities))

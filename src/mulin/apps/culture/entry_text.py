@@ -34,6 +34,5 @@ def _tell(line: Line) -> tuple[str, str]:
 
 
 def register() -> None:
-    """Name the teller."""
     entry_text.register([THREAD], _tell)
     entry_text.register_resident_label(THREAD, _("办活动的居民"))

@@ -34,7 +34,6 @@ def _threads(rows: QuerySet[Occasion]) -> QuerySet[Thread]:
 
 
 def register() -> None:
-    """Name them."""
     for figure in (
         Figure("occasions", _("办了的活动场次"), lambda *of: held(*of).count(), lambda *of: _threads(held(*of))),
         Figure("came", _("参加活动的人次"), lambda *of: _came(held(*of)), lambda *of: _threads(held(*of))),

@@ -116,5 +116,4 @@ def list_next_steps(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[L
 
 
 def register() -> None:
-    """Name the builder."""
     group_posts.register("activity", build_posts, list_next_steps)

@@ -85,7 +85,6 @@ def _lines(person: Person) -> Iterator[Row]:
 
 
 def register() -> None:
-    """Name all of it."""
     gate.register(Lesson, LessonPolicy())
     uploading.register()
     entry_text.register([THREAD], lambda line: (str(TELL[line.verb]), ""))

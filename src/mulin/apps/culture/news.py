@@ -91,5 +91,4 @@ def _pieces(span: news.Span) -> Iterator[news.Piece]:
 
 
 def register() -> None:
-    """Offer the pieces."""
     news.register("activities", _pieces)

@@ -93,7 +93,6 @@ def _link_action(name: str) -> Callable[[str], str]:
 
 
 def register() -> None:
-    """Name the kinds."""
     of_one = {"verb": VERB, "text": "activity__title", "key": ONE, "place": "activity__place_path"}
     owed.register(
         owed.Kind(

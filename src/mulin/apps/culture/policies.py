@@ -85,7 +85,6 @@ class NamesPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Activity, PublicPolicy())
     gate.register(Occasion, PublicPolicy())
     gate.register(SignUp, NamesPolicy("activity"))

@@ -29,7 +29,6 @@ def _remove(rows: Sequence[Activity], _now: datetime) -> int:
 
 
 def register() -> None:
-    """Name the class."""
     source = _("活动办完五年：没抽中的次数要往后带，学习证明要对得上。这是本地定的，没有法定期限")
     retention.register(
         retention.Kept("culture.names", _("活动报名和点名册上的姓名，扫码报名写的门牌"), DAYS, source, _due, _remove)

@@ -51,6 +51,5 @@ def _resolutions() -> Iterator[int | Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("会场", Meeting.objects.count, _rooms))
     checks.register(checks.Check("决议", Resolution.objects.count, _resolutions))

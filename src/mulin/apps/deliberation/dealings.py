@@ -29,5 +29,4 @@ def _meetings(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
 
 
 def register() -> None:
-    """Name the part of this app."""
     dealings.register("meetings", _meetings, dealings.Topic.ACTIVITIES)

@@ -95,5 +95,4 @@ def tell(line: Line) -> tuple[str, str]:
 
 
 def register() -> None:
-    """Tell meetings with what was said in them, and resolutions."""
     entry_text.register(("meeting", "resolution"), tell)

@@ -28,6 +28,5 @@ def _passed(place: str, since: date, until: date) -> QuerySet[Thread]:
 
 
 def register() -> None:
-    """Name them."""
     figures.register(Figure("meetings", _("开过的会"), lambda *asked: _held(*asked).count(), _held))
     figures.register(Figure("resolutions", _("通过的决议"), lambda *asked: _passed(*asked).count(), _passed))

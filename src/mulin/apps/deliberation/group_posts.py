@@ -75,6 +75,5 @@ def build_resolution_posts(thread: Thread, _now: datetime) -> Iterator[GroupPost
 
 
 def register() -> None:
-    """Name the builders."""
     group_posts.register("meeting", build_meeting_posts)
     group_posts.register("resolution", build_resolution_posts)

@@ -7,5 +7,4 @@ from mulin.core.people.merging import Part
 
 
 def register() -> None:
-    """Name the part of this app."""
     merging.register("deliberation", Part(moves=("deliberation.ResolutionObjection.person",)))

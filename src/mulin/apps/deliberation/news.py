@@ -129,5 +129,4 @@ def pieces(span: Span) -> Iterator[Piece]:
 
 
 def register() -> None:
-    """Offer them to the newspaper."""
     news.register("deliberation", pieces)

@@ -256,5 +256,4 @@ def _of_resolutions() -> list[Kind]:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(*_of_meetings(), *_of_resolutions())

@@ -93,7 +93,6 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:
 
 
 def register() -> None:
-    """Name the part of this app."""
     personal_data.register(
         "deliberation",
         gettext_lazy("会上说的话和评议"),

@@ -52,7 +52,6 @@ class ObjectionPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     for model in (Speech, Motion, Opinion):
         gate.register(model, gate.Public("meeting.call", "meeting__place_path"))
     # These rows say who; the public pages show counts.

@@ -41,7 +41,6 @@ def _remove(rows: Sequence[Any], now: datetime) -> int:
 
 
 def register() -> None:
-    """Name the classes of this app."""
     source = _("会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
     retention.register(
         Kept(

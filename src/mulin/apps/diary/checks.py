@@ -33,5 +33,4 @@ def _check() -> Iterator[int | Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("民情日记", DiaryEntry.objects.count, _check))

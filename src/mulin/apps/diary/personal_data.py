@@ -81,7 +81,6 @@ def strike(row: DiaryEntry, person: Person) -> None:
 
 
 def register() -> None:
-    """Name the part of this app."""
     personal_data.register(
         "diary",
         gettext_lazy("社工日记里提到的"),

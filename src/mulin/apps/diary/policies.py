@@ -32,5 +32,4 @@ class DiaryPolicy:
 
 
 def register() -> None:
-    """Name the policy."""
     gate.register(DiaryEntry, DiaryPolicy())

@@ -27,6 +27,5 @@ def _remove(rows: Sequence[DiaryEntry], now: datetime) -> int:  # noqa: ARG001
 
 
 def register() -> None:
-    """Name the class."""
     ground = gettext_lazy("两届居委会的任期；本地定的（个人信息保护法第十九条要求尽量短）")
     retention.register(Kept("voice.diary", gettext_lazy("社工的民情日记"), TEN_YEARS, ground, _old, _remove))

@@ -33,6 +33,5 @@ def _texts(keys: Sequence[int] | None) -> Iterator[Text]:
 
 
 def register() -> None:
-    """Name the kind."""
     columns = ("door", "text", "additions__text", "things__what", "things__whom")
     search.register(Kind(DIARY, gettext_lazy("民情日记"), DiaryEntry.objects.count, _texts, columns))

@@ -61,5 +61,4 @@ def _elections() -> Iterator[int | checks.Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("选举", Election.objects.count, _elections))

@@ -49,5 +49,4 @@ def _tell(line: Line) -> tuple[str, str]:
 
 
 def register() -> None:
-    """Name the teller."""
     entry_text.register(["election"], _tell)

@@ -53,5 +53,4 @@ def _pieces(span: news.Span) -> Iterator[news.Piece]:
 
 
 def register() -> None:
-    """Offer the pieces."""
     news.register("election", _pieces)

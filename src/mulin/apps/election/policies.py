@@ -90,7 +90,6 @@ class ObjectionPolicy(Policy):
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Election, Policy("pk", public=True))
     gate.register(Candidate, Policy("election", public=True))
     gate.register(Voter, VoterPolicy("election"))

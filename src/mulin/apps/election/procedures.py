@@ -59,7 +59,6 @@ def _in_short(rules: Rules) -> str:
 
 
 def register() -> None:
-    """Name them."""
     kind = kinds.Kind(
         shipped=SHIPPED,
         read=from_facts,

@@ -39,7 +39,6 @@ def _remove(rows: Sequence[Election], now: datetime) -> int:
 
 
 def register() -> None:
-    """Name the class."""
     source = _("选举文件永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
     title = _("选民名单和计票的人")
     retention.register(

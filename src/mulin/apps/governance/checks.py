@@ -21,5 +21,4 @@ def _compare() -> Iterator[int | checks.Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("居民自治", Thread.objects.filter(kind__in=KINDS).count, _compare))

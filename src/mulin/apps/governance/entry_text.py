@@ -20,5 +20,4 @@ TELL = {
 
 
 def register() -> None:
-    """Name the teller."""
     entry_text.register(KINDS, lambda line: (str(TELL[line.verb]), line.payload.get("reason", "")))

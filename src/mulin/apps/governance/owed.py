@@ -68,7 +68,6 @@ def _in_this_period(task: owed.Task, today: date) -> owed.Task | None:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         owed.Kind(
             name="governance.demanded",

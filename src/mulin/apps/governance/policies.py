@@ -23,7 +23,6 @@ class SignaturePolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     for model in (Demand, Mandate, Review, Rating):
         gate.register(model, gate.Public())
     gate.register(Signature, SignaturePolicy())

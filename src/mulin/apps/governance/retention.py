@@ -22,7 +22,6 @@ def _remove(rows: Sequence[Signature], _now: datetime) -> int:
 
 
 def register() -> None:
-    """Name the class."""
     title, source = _("联名的名单"), _("跟会议记录一起保存，是本地定的")
     retention.register(
         retention.Kept("governance.signatures", title, retention.FOREVER, source, _due, _remove, archive=True)

@@ -28,5 +28,4 @@ def _cases() -> Iterator[int | checks.Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("调解", Case.objects.count, _cases))

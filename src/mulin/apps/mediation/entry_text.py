@@ -23,5 +23,4 @@ TELL = {
 
 
 def register() -> None:
-    """Name the teller."""
     entry_text.register(["mediation"], lambda line: (str(TELL[line.verb]), ""))

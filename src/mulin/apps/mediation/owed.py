@@ -28,7 +28,6 @@ def _list_deserted(viewer: Viewer, _now: datetime) -> QuerySet[Case]:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         owed.Kind(
             name="mediation.gone",

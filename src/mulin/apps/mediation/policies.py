@@ -45,7 +45,6 @@ class FilePolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Case, FilePolicy("pk", Q()))
     gate.register(Party, FilePolicy("case", Q()))
     gate.register(Note, FilePolicy("case", Q(kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])))

@@ -28,7 +28,6 @@ def _remove(rows: Sequence[Case], now: datetime) -> int:
 
 
 def register() -> None:
-    """Name the class."""
     source = _("调解协议永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
     retention.register(
         retention.Kept(

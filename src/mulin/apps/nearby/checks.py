@@ -52,7 +52,6 @@ def _studies() -> Iterator[int | Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     size = Entry.objects.filter(thread__kind=KIND, verb__in=VERBS).count
     checks.register(checks.Check("生活圈", size, _facilities))
     checks.register(checks.Check("选址", Study.objects.exclude(code="").count, _studies))

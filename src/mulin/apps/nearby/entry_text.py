@@ -71,5 +71,4 @@ def tell(line: Line) -> tuple[str, str]:
 
 
 def register() -> None:
-    """Tell circles, and where something new should stand."""
     entry_text.register((KIND, SITING, ROOMS), tell)

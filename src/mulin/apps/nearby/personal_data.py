@@ -35,7 +35,6 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001 
 
 
 def register() -> None:
-    """Name the part of this app."""
     personal_data.register(
         "nearby",
         gettext_lazy("上门服务"),

@@ -29,7 +29,6 @@ class StudyPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(HomeService, gate.Public(VERB))
     gate.register(Report, gate.Holders(VERB))
     gate.register(MapFile, gate.Holders("rules.set"))

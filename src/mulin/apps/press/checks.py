@@ -41,5 +41,4 @@ def _articles() -> Iterator[int | Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("文章", Article.objects.count, _articles))

@@ -51,5 +51,4 @@ def tell(line: Line) -> tuple[str, str]:
 
 
 def register() -> None:
-    """Tell the threads of articles."""
     entry_text.register(("article", "newspaper"), tell)

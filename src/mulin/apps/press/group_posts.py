@@ -33,5 +33,4 @@ def build_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
 
 
 def register() -> None:
-    """Name the builder."""
     group_posts.register("article", build_posts)

@@ -36,5 +36,4 @@ def _issues() -> Iterator[int | Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("社区报", Issue.objects.exclude(printed_at=None).count, _issues))

@@ -71,7 +71,6 @@ def _article_action(name: str) -> Callable[[str], str]:
 
 
 def register() -> None:
-    """Name the kinds."""
     article = partial(owed.Kind, text="title", key="thread__number")
     draft = partial(article, day="thread__changed_at", due=lambda day: day + TIME)
     issue = partial(

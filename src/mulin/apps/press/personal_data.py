@@ -45,7 +45,6 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:
 
 
 def register() -> None:
-    """Name the part of this app."""
     personal_data.register(
         "press",
         gettext_lazy("社区报"),

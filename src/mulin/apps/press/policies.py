@@ -44,7 +44,6 @@ class IssuePolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Permit, gate.Holders("press.publish", "place__path"))
     gate.register(Issue, IssuePolicy())
     gate.register(Article, ArticlePolicy())

@@ -29,6 +29,5 @@ def refresh(article: Article) -> None:
 
 
 def register() -> None:
-    """Name the kind."""
     published = Article.objects.filter(state=State.PUBLISHED)
     search.register(Kind(ARTICLE, _("文章"), published.count, _texts, ("title", "deck", "byline", "blocks")))

@@ -61,7 +61,6 @@ def _sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         owed.Kind(
             name="privacy.audit",

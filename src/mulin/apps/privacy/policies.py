@@ -24,5 +24,4 @@ class SheetPolicy:
 
 
 def register() -> None:
-    """Name the policy."""
     gate.register(Sheet, SheetPolicy())

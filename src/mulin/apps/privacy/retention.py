@@ -18,7 +18,6 @@ def _due(now: datetime, days: int) -> QuerySet[Sheet]:
 
 
 def register() -> None:
-    """Name the class."""
     law = _("个人信息保护法第五十六条，至少三年")
     retention.register(
         retention.Kept(

@@ -21,7 +21,6 @@ def _open(viewer: Viewer, _now: datetime) -> QuerySet[Report]:
 
 
 def register() -> None:
-    """Name the kind."""
     owed.register(
         owed.Kind(
             name="reporting.report",

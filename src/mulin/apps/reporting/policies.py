@@ -57,5 +57,4 @@ class ReportPolicy:
 
 
 def register() -> None:
-    """Name the policy."""
     gate.register(Report, ReportPolicy())

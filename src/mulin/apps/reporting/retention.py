@@ -31,7 +31,6 @@ def _remove(rows: Sequence[Report], now: datetime) -> int:
 
 
 def register() -> None:
-    """Name the class."""
     source = _("比照救助材料留三十年，年限是本地定的")
     retention.register(
         retention.Kept("reporting.reports", _("强制报告"), THIRTY_YEARS, source, _due, _remove, archive=True)

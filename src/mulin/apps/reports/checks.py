@@ -65,5 +65,4 @@ def _cited(brief: Brief) -> Iterator[str]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("建议", Brief.objects.count, _briefs))

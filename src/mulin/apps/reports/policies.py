@@ -29,7 +29,6 @@ class TopicPolicy:
     """The policy for hot topics: visible to staff who steer matters in the topic's whole place."""
 
     def visible(self, rows: QuerySet[Topic], viewer: Viewer, purpose: str) -> QuerySet[Topic]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows.filter(viewer.scope("matter.steer"))
 
     def may(self, viewer: Viewer, verb: str, row: Topic) -> bool:
@@ -38,6 +37,5 @@ class TopicPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Brief, BriefPolicy())
     gate.register(Topic, TopicPolicy())

@@ -102,7 +102,6 @@ def facts(brief: Brief, *, now: datetime) -> dict[str, Any]:
 
 @page(everybody=True)
 def brief_list(request: Request) -> HttpResponse:
-    """All published briefs."""
     viewer = request.viewer
     shown = Paginator(evidence.briefs(viewer, "list"), ROWS).get_page(request.GET.get("page"))
     return render(request, "reports/brief_list.html", {"page": shown})

@@ -51,6 +51,5 @@ def _rooms() -> Iterator[int | Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("借用", Loan.objects.count, _loans))
     checks.register(checks.Check("借出的场地", Item.objects.exclude(facility=None).count, _rooms))

@@ -23,5 +23,4 @@ def _list_loans(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
 
 
 def register() -> None:
-    """Add these lines to the timeline."""
     dealings.register("sharing", _list_loans)

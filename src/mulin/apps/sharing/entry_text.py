@@ -29,5 +29,4 @@ def tell(line: Line) -> tuple[str, str]:
 
 
 def register() -> None:
-    """Tell the threads of stations."""
     entry_text.register((KIND,), tell)

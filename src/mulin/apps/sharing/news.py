@@ -37,6 +37,5 @@ def _lent(place: str, since: date, until: date) -> int | None:
 
 
 def register() -> None:
-    """Name the piece and the figure."""
     news.register("sharing", pieces)
     figures.register(figures.Figure("loans", _("借出书和东西的次数"), _lent))

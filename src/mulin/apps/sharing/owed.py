@@ -35,7 +35,6 @@ def _page(name: str, query: str = "") -> Callable[[str], str]:
 
 
 def register() -> None:
-    """Name the kinds."""
     station: dict[str, Any] = {
         "text": "station__facility__name",
         "key": "station__uuid",

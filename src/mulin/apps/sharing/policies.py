@@ -26,7 +26,6 @@ class LoanPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     for model in (Station, Item, Copy, Box, Rule):
         gate.register(model, gate.Public())
     gate.register(Loan, LoanPolicy())

@@ -35,7 +35,6 @@ def _build_url(key: str) -> str:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         owed.Kind(
             name="sheets.answer",

@@ -32,7 +32,6 @@ def _erase(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
 
 
 def register() -> None:
-    """Name the part of this app."""
     personal_data.register(
         "sheets",
         gettext_lazy("列入过的表格"),

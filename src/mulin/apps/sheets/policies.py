@@ -16,7 +16,6 @@ class RememberedFormPolicy:
     """The policy for remembered forms: all who fill forms read them; the office or last saver may delete."""
 
     def visible(self, rows: QuerySet[RememberedForm], viewer: Viewer, purpose: str) -> QuerySet[RememberedForm]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows if viewer.can_somewhere(VERB) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: RememberedForm) -> bool:
@@ -29,7 +28,6 @@ class FillPolicy:
     """The policy for fills: a draft is private to its creator; a finished one is visible at its place."""
 
     def visible(self, rows: QuerySet[Fill], viewer: Viewer, purpose: str) -> QuerySet[Fill]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows.filter(viewer.scope(VERB), Q(made_by=viewer.ref) | Q(done_at__isnull=False))
 
     def may(self, viewer: Viewer, verb: str, row: Fill) -> bool:
@@ -39,7 +37,6 @@ class FillPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(RememberedForm, RememberedFormPolicy())
     gate.register(Fill, FillPolicy())
     gate.register(Collection, gate.Holders(COLLECT))

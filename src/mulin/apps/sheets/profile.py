@@ -20,5 +20,4 @@ def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.Pro
 
 
 def register() -> None:
-    """Name the part of this app."""
     profile.register("sheets", _build_profile)

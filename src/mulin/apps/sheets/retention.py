@@ -42,7 +42,6 @@ def _remove(rows: Sequence[Fill | Collection], now: datetime) -> int:  # noqa: A
 
 
 def register() -> None:
-    """Name the classes."""
     shortest = _("填完就不再需要（个人信息保护法第十九条）")
     compared = _("下次填表时对比新增和减少；本地定的")
     retention.register(Kept("sheets.files", _("上传来填的表格"), 1, shortest, _list_drafts, _remove_files, most=1))

@@ -18,5 +18,4 @@ def _settle(work: Merging) -> None:
 
 
 def register() -> None:
-    """Name the part of this app."""
     merging.register("surveys", Part(moves=("surveys.SurveyAnswer.person",), settle=_settle))

@@ -23,7 +23,6 @@ def _surveys(viewer: Viewer, now: datetime) -> QuerySet[Survey]:
 
 
 def register() -> None:
-    """Name the kind."""
     owed.register(
         owed.Kind(
             name="voice.survey",

@@ -45,6 +45,5 @@ class SurveyAnswerPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Survey, SurveyPolicy())
     gate.register(SurveyAnswer, SurveyAnswerPolicy())

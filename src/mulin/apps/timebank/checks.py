@@ -67,7 +67,6 @@ def _size() -> int:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("时间账本", _size, _ledger))
     checks.register(checks.Check("时间银行的规则", RuleSet.objects.count, _rules))
     checks.register(checks.Check("记进卡里的时间", _counted().count, _credited))

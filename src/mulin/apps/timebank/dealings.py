@@ -42,5 +42,4 @@ def _helps(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
 
 
 def register() -> None:
-    """Name the part of this app."""
     dealings.register("timebank", _helps)

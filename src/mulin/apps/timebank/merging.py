@@ -85,7 +85,6 @@ def _figures(person: Person) -> Iterator[Figure]:
 
 
 def register() -> None:
-    """Name the part of this app."""
     moves = (
         "timebank.Application.person",
         "timebank.Application.to",

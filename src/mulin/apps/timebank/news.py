@@ -96,5 +96,4 @@ def _end() -> Iterator[str]:
 
 
 def register() -> None:
-    """Offer it to the newspaper."""
     news.register("timebank", pieces)

@@ -87,7 +87,6 @@ def _rules_ending(_viewer: Viewer, now: datetime) -> QuerySet[RuleSet]:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         Kind(
             "hours.objection",

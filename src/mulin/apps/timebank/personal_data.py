@@ -89,7 +89,6 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:
 
 
 def register() -> None:
-    """Name the part of this app."""
     personal_data.register(
         "timebank",
         gettext_lazy("爱心储蓄卡"),

@@ -49,7 +49,6 @@ class SkillPolicy:
     """Access to offered skills, which are public while their owner is a resident."""
 
     def visible(self, rows: QuerySet[Skill], viewer: Viewer, purpose: str) -> QuerySet[Skill]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows.filter(person__left_on=None)
 
     def may(self, viewer: Viewer, verb: str, row: Skill) -> bool:
@@ -60,7 +59,6 @@ class SkillPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Help, HelpPolicy())
     gate.register(Skill, SkillPolicy())
     gate.register(Application, OwnPolicy())

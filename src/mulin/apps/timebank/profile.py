@@ -19,5 +19,4 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
 
 
 def register() -> None:
-    """Add this app's source."""
     profile.register("timebank", _build_profile)

@@ -36,7 +36,6 @@ def _remove(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
 
 
 def register() -> None:
-    """Name the classes of this app."""
     source = _("帮完了就用不着（个人信息保护法第十九条），天数是本地定的")
     retention.register(Kept("timebank.words", _("请人帮忙时写的话"), HALF_A_YEAR, source, _due, _empty))
     title = _("卡上的申请（请公益时间池帮忙、转给亲属等）")

@@ -57,6 +57,5 @@ def _voices() -> Iterator[int | Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("事项", Matter.objects.count, _matters))
     checks.register(checks.Check("民声", Voice.objects.count, _voices))

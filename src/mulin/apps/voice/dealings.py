@@ -60,5 +60,4 @@ def _said(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
 
 
 def register() -> None:
-    """Name the part of this app."""
     dealings.register("voice", _said, dealings.Topic.REQUESTS)

@@ -41,7 +41,6 @@ def _solved(place: str, since: date, until: date) -> QuerySet[Thread]:
 
 
 def register() -> None:
-    """Name them."""
     heard, delivered = Voice.objects.exclude(state__in=Voice.GONE), Commitment.objects.all()
     reopened = Figure(
         "reopened",

@@ -17,6 +17,5 @@ def _figures(person: Person) -> Iterator[Figure]:
 
 
 def register() -> None:
-    """Name the part of this app."""
     moves = ("voice.Voice.speaker", "voice.Voice.spoken_by")
     merging.register("voice", Part(moves=moves, figures=_figures, settle=end_merged_links, apart=end_merged_links))

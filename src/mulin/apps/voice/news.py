@@ -200,5 +200,4 @@ def pieces(span: Span) -> Iterator[Piece]:
 
 
 def register() -> None:
-    """Offer them to the newspaper."""
     news.register("voice", pieces)

@@ -90,7 +90,6 @@ def _urged(
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         owed.Kind(
             name="voice.promise_due",

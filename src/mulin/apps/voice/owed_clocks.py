@@ -65,7 +65,6 @@ def _link(page: str, action: str, number: str) -> str:
 
 
 def register() -> None:
-    """Name the kinds."""
     matter: dict[str, Any] = {
         "day": owed.last_moment("due_at"),
         "hourly": True,

@@ -258,7 +258,6 @@ def _busy() -> QuerySet[Any, Any]:
 
 
 def register() -> None:
-    """Name the part of this app."""
     personal_data.register(
         "voices",
         gettext_lazy("说过的话和评议"),

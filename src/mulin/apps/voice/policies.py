@@ -31,7 +31,6 @@ class VoicePolicy:
     """
 
     def visible(self, rows: QuerySet[Voice], viewer: Viewer, purpose: str) -> QuerySet[Voice]:  # noqa: ARG002
-        """Rows for any purpose."""
         own = Q(speaker__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         if viewer.groups:
             own |= Q(speaker_group__uuid__in=viewer.groups)
@@ -64,7 +63,6 @@ class SheetPolicy:
     """Access to printed forms, for those who record voices at the form's place."""
 
     def visible(self, rows: QuerySet[Sheet], viewer: Viewer, purpose: str) -> QuerySet[Sheet]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows.filter(viewer.scope("voice.record"))
 
     def may(self, viewer: Viewer, verb: str, row: Sheet) -> bool:  # noqa: ARG002
@@ -118,7 +116,6 @@ class MatterPolicy:
     """Access to a matter, which is public: its page shows what a worker wrote, never who spoke."""
 
     def visible(self, rows: QuerySet[Matter], viewer: Viewer, purpose: str) -> QuerySet[Matter]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows
 
     def may(self, viewer: Viewer, verb: str, row: Matter) -> bool:
@@ -128,7 +125,6 @@ class MatterPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Voice, VoicePolicy())
     gate.register(Sheet, SheetPolicy())
     gate.register(Matter, MatterPolicy())

@@ -40,6 +40,5 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
 
 
 def register() -> None:
-    """Add this app's sources."""
     profile.register("voice", _build_profile)
     profile.register_cases("voice", _find_open_cases)

@@ -73,7 +73,6 @@ def _wechat_messages(now: datetime, days: int) -> QuerySet[WeChatMessage]:
 
 
 def register() -> None:
-    """Name the classes of this app."""
     retention.register(
         Kept(
             "voice.words",

@@ -95,6 +95,5 @@ def _grants() -> Iterator[int | Finding]:
 
 
 def register_own() -> None:
-    """The checks of access."""
     register(Check("查看记录链", Look.objects.count, _looks))
     register(Check("授权", RoleGrant.objects.count, _grants))

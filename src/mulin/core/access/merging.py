@@ -24,6 +24,5 @@ def _figures(person: Person) -> Iterator[Figure]:
 
 
 def register() -> None:
-    """Name the part of this package."""
     moves = ("access.Card.person", "access.Login.person", "access.Login.resident")
     merging.register("access", Part(moves=moves, settle=_settle, figures=_figures))

@@ -205,7 +205,6 @@ def _busy() -> QuerySet[Any, Any]:
 
 
 def register() -> None:
-    """Name the parts of this package."""
     personal_data.register(
         "register",
         gettext_lazy("台账里指向本人的"),

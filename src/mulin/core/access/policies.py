@@ -42,7 +42,6 @@ class LookPolicy:
     """Access to the access log: the person concerned, and administrators of the whole street."""
 
     def visible(self, rows: QuerySet[Look], viewer: Viewer, purpose: str) -> QuerySet[Look]:  # noqa: ARG002
-        """Rows for any purpose."""
         if _whole(viewer):
             return rows
         return rows.filter(subject__in=own_subjects(viewer))
@@ -56,7 +55,6 @@ class ApiKeyPolicy:
     """Access to API keys: administrators of the whole street."""
 
     def visible(self, rows: QuerySet[ApiKey], viewer: Viewer, purpose: str) -> QuerySet[ApiKey]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows if _whole(viewer) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: ApiKey) -> bool:  # noqa: ARG002
@@ -70,7 +68,6 @@ def _whole(viewer: Viewer) -> bool:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Login, LoginPolicy())
     gate.register(RoleGrant, gate.Holders("access.manage", "place__path"))
     gate.register(Card, gate.Holders("card.issue", "person__place_path"))

@@ -44,5 +44,4 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
 
 
 def register() -> None:
-    """Add the source."""
     profile.register("access", _build_profile)

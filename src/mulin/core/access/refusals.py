@@ -22,7 +22,6 @@ class TooManyTries(Refused):
     """The rate limit for attempts in this window is used up."""
 
     def sentence(self) -> str:
-        """Wait, or come by."""
         return _("试的次数太多了，请过一刻钟再试，或者打电话给社区。")
 
 
@@ -30,7 +29,6 @@ class WrongPassword(Refused):
     """The username or password is wrong; the message does not say which."""
 
     def sentence(self) -> str:
-        """Both may be wrong."""
         return _("登录名或密码不对，请再看一遍。")
 
 
@@ -38,7 +36,6 @@ class WrongCode(Refused):
     """The six-digit TOTP code is wrong or was already used."""
 
     def sentence(self) -> str:
-        """Codes change."""
         return _("这六位数字不对，或者已经过期。请看手机上现在显示的数字。")
 
 
@@ -46,7 +43,6 @@ class FirstPasswordExpired(Refused):
     """The printed initial password was not used in time."""
 
     def sentence(self) -> str:
-        """Ask for a new one."""
         return _("这个初始密码已经过期，请找管理员重新打印一个。")
 
 
@@ -66,7 +62,6 @@ class LastSteward(Refused):
     """The change would leave no administrator to manage logins."""
 
     def sentence(self) -> str:
-        """Name another first."""
         return _("这是最后一位管理员。请先请另一位同事当管理员。")
 
 
@@ -74,7 +69,6 @@ class BadPin(Refused):
     """The PIN is not six digits, or is too easy to guess."""
 
     def sentence(self) -> str:
-        """Choose another."""
         return _("密码要六位数字，不要用生日、连号或重复的数字。")
 
 
@@ -82,7 +76,6 @@ class WrongCard(Refused):
     """The card does not exist or the PIN is wrong; the message does not say which."""
 
     def sentence(self) -> str:
-        """Neither is named."""
         return _("卡或密码不对，请再试一次。连错五次，卡会锁住。")
 
 
@@ -90,7 +83,6 @@ class CardLocked(Refused):
     """The card is locked after five wrong PINs in a row."""
 
     def sentence(self) -> str:
-        """Where to go."""
         return _("这张卡连错五次，已经锁住。请带上它到社区柜台解锁，或者打电话给社区。")
 
 
@@ -98,7 +90,6 @@ class LinkSpent(Refused):
     """The one-time link is used, expired or unknown."""
 
     def sentence(self) -> str:
-        """Ask for a new one."""
         return _("这个链接已经用过或者过期了。请让社区再发一个。")
 
 
@@ -106,5 +97,4 @@ class ShownOnce(Refused):
     """A form was submitted twice; its secret was shown the first time and is not stored."""
 
     def sentence(self) -> str:
-        """Issue it again."""
         return _("刚才已经办好了，密码只显示那一次。如果没有印出来，请重新办一次。")

@@ -74,7 +74,6 @@ class ViewerMiddleware:
         self.get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
-        """Attach and pass on."""
 
         def find() -> Viewer:
             viewer = _viewer(request)

@@ -47,6 +47,5 @@ def _figures(person: Person) -> Iterator[Figure]:
 
 
 def register() -> None:
-    """Name the part of this package."""
     moves = ("groups.Membership.person", "groups.Office.person")
     merging.register("groups", Part(moves=moves, settle=_settle, figures=_figures))

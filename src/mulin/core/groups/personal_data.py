@@ -89,7 +89,6 @@ def _busy() -> QuerySet[Any, Any]:
 
 
 def register() -> None:
-    """Name the parts of this package."""
     personal_data.register(
         "memberships",
         gettext_lazy("参加的组织"),

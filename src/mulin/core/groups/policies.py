@@ -13,7 +13,6 @@ class GroupPolicy:
     """Access to groups: public, so that anybody can find whom to call."""
 
     def visible(self, rows: QuerySet[Group], viewer: Viewer, purpose: str) -> QuerySet[Group]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows
 
     def may(self, viewer: Viewer, verb: str, row: Group) -> bool:
@@ -29,7 +28,6 @@ class MembershipPolicy:
     """Access to memberships: the member, and staff of the group's place."""
 
     def visible(self, rows: QuerySet[Membership], viewer: Viewer, purpose: str) -> QuerySet[Membership]:  # noqa: ARG002
-        """Rows for any purpose."""
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.scope("people.read", "group__place_path"))
 
@@ -41,7 +39,6 @@ class MembershipPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Group, GroupPolicy())
     gate.register(Membership, MembershipPolicy())
     # People must know who holds an office.

@@ -28,5 +28,4 @@ class JobPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Job, JobPolicy())

@@ -45,5 +45,4 @@ def _meetings() -> Iterator[int | Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("会议", Meeting.objects.count, _meetings))

@@ -33,6 +33,5 @@ def _figures(person: Person) -> Iterator[Figure]:
 
 
 def register() -> None:
-    """Name the part of this package."""
     moves = ("meetings.Attendance.person", "meetings.Listed.person")
     merging.register("meetings", Part(moves=moves, settle=_settle, figures=_figures))

@@ -29,7 +29,6 @@ def _list_outdated_rolls(viewer: Viewer, _now: datetime) -> QuerySet[Meeting]:
 
 
 def register() -> None:
-    """Name the kind."""
     owed.register(
         owed.Kind(
             name="meetings.gone",

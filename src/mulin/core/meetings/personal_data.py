@@ -106,7 +106,6 @@ def _busy() -> QuerySet[Any, Any]:
 
 
 def register() -> None:
-    """Name the part of this package."""
     personal_data.register(
         "meetings",
         gettext_lazy("参加的会"),

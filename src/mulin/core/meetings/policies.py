@@ -13,7 +13,6 @@ class ListedPolicy:
     """Policy for a meeting's roll: organisers see all of it, others only the names published with consent."""
 
     def visible(self, rows: QuerySet[Listed], viewer: Viewer, purpose: str) -> QuerySet[Listed]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows.filter(Q(named=True) | viewer.scope("meeting.call", "meeting__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Listed) -> bool:
@@ -37,7 +36,6 @@ class InvitationPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Meeting, gate.Public("meeting.call"))
     # Of those who came the public page shows numbers, and those invited by office.
     gate.register(Attendance, gate.Holders("meeting.call", "meeting__place_path"))

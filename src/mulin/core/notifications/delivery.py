@@ -140,5 +140,4 @@ def _settle(rows: list[Notification], message: Message, now: datetime) -> None:
 
 
 def register() -> None:
-    """Name the kind."""
     jobs.register(NAME, deliver, title=_("把进展发给居民"))

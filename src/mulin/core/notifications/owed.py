@@ -44,7 +44,6 @@ def _unreachable(viewer: Viewer, now: datetime) -> QuerySet[Notification]:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         owed.Kind(
             name="notifications.tell",

@@ -42,7 +42,6 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
 
 
 def register() -> None:
-    """Join her copy and her erasure."""
     personal_data.register(
         "notifications",
         gettext_lazy("怎么告诉您、告诉过您什么"),

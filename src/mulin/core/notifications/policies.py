@@ -34,7 +34,6 @@ class NotificationPolicy:
     """Policy for notifications: visible to the recipient and to the workers of the recipient's place."""
 
     def visible(self, rows: QuerySet[Notification], viewer: Viewer, purpose: str) -> QuerySet[Notification]:  # noqa: ARG002
-        """Rows for any purpose."""
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.scope("people.edit")).filter(not_withheld(viewer))
 
@@ -48,7 +47,6 @@ class WishPolicy:
     """Policy for preferences and follows: open to the resident and to the workers of the resident's place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Rows for any purpose."""
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.scope("people.edit", "person__place_path"))
 
@@ -58,7 +56,6 @@ class WishPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Notification, NotificationPolicy())
     gate.register(Wish, WishPolicy())
     gate.register(Follow, WishPolicy())

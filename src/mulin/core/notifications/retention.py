@@ -24,7 +24,6 @@ def _followed(now: datetime, days: int) -> QuerySet[Follow]:
 
 
 def register() -> None:
-    """Name the classes."""
     source = _("说到了就不再需要；半年是本地定的，好查有没有漏说")
     retention.register(Kept("notifications", _("告诉过谁什么"), HALF_A_YEAR, source, _told, retention.delete))
     source = _("事情没有动静以后就不再需要；一年是本地定的")

@@ -117,19 +117,16 @@ class SetbackPolicy:
     """Policy for setbacks: open to holders of the watch's permission at the setback's place."""
 
     def visible(self, rows: QuerySet[Setback], viewer: Viewer, purpose: str) -> QuerySet[Setback]:  # noqa: ARG002
-        """Rows for any purpose."""
         hers = Q(pk__in=[])
         for watch in _watches.values():
             hers |= Q(viewer.scope(watch.verb), watch=watch.name)
         return rows.filter(hers)
 
     def may(self, viewer: Viewer, verb: str, row: Setback) -> bool:  # noqa: ARG002
-        """Any verb."""
         return row.watch in _watches and viewer.can(_watches[row.watch].verb, row.place_path)
 
 
 def register_policy() -> None:
-    """Name the policy."""
     gate.register(Setback, SetbackPolicy())
 
 

@@ -36,5 +36,4 @@ def _list_latest(person: Person, viewer: Viewer, most: int) -> list[Dealing]:
 
 
 def register() -> None:
-    """Add these lines to the timeline."""
     dealings.register("people", _list_latest)

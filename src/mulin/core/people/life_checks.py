@@ -58,5 +58,4 @@ def _list_notes() -> Iterator[Finding]:
 
 
 def register() -> None:
-    """Join the nightly check."""
     checks.register(checks.Check("迁出、去世和合并", lambda: 1, _list_faults, _list_notes))

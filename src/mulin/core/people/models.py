@@ -37,7 +37,6 @@ class Registered(models.Manager["Person"]):
     """The default manager: one row per resident, without guests or records merged into another."""
 
     def get_queryset(self) -> models.QuerySet[Person]:
-        """The records that stand for a resident."""
         return super().get_queryset().filter(merged_into=None, guest=False)
 
 
@@ -45,7 +44,6 @@ class WithGuests(models.Manager["Person"]):
     """A manager with one row per resident or guest, without records merged into another."""
 
     def get_queryset(self) -> models.QuerySet[Person]:
-        """The records that stand for somebody."""
         return super().get_queryset().filter(merged_into=None)
 
 

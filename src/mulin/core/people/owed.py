@@ -30,7 +30,6 @@ def _list_proposals(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         owed.Kind(
             name="people.request",

@@ -58,7 +58,6 @@ def _preview(person: Person, now: datetime) -> Iterator[str]:
 
 
 def register() -> None:
-    """Name the part of this package."""
     of_records = "it is about the records, not about her life"
     links = (
         *(

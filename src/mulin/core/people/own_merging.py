@@ -53,7 +53,6 @@ def _figures(person: Person) -> Iterator[Figure]:
 
 
 def register() -> None:
-    """Name the part of this package."""
     merging.register(
         "people",
         Part(

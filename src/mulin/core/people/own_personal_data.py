@@ -154,7 +154,6 @@ def forget_words(row: DataRequest, *, by: Viewer, now: datetime) -> int:
 
 
 def register() -> None:
-    """Name the parts of this package."""
     personal_data.register(
         "people",
         gettext_lazy("居民登记"),

@@ -26,7 +26,6 @@ class PersonPolicy:
     """Access to people: oneself, and staff of the place of a person's home or second home."""
 
     def visible(self, rows: QuerySet[Person], viewer: Viewer, purpose: str) -> QuerySet[Person]:  # noqa: ARG002
-        """Rows for any purpose."""
         own = Q(uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.scope("people.read") | self._second_home(viewer))
 
@@ -49,7 +48,6 @@ class HouseholdPolicy:
     """Access to households: staff of their place."""
 
     def visible(self, rows: QuerySet[Household], viewer: Viewer, purpose: str) -> QuerySet[Household]:  # noqa: ARG002
-        """Rows for any purpose."""
         return rows.filter(viewer.scope("people.read", "door__path"))
 
     def may(self, viewer: Viewer, verb: str, row: Household) -> bool:
@@ -64,7 +62,6 @@ class OwnPolicy:
         self.person = person
 
     def visible(self, rows: QuerySet, viewer: Viewer, purpose: str) -> QuerySet:  # type: ignore[type-arg] # noqa: ARG002
-        """Rows for any purpose."""
         own = Q(**{f"{self.person}__uuid": viewer.person}) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.scope("people.read", f"{self.person}__place_path"))
 
@@ -79,7 +76,6 @@ class DataRequestPolicy:
     """Access to data subject requests: the requester, and the staff who answer them."""
 
     def visible(self, rows: QuerySet[DataRequest], viewer: Viewer, purpose: str) -> QuerySet[DataRequest]:  # noqa: ARG002
-        """Rows for any purpose."""
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.scope("people.edit"))
 
@@ -126,7 +122,6 @@ class MarkKindPolicy:
     """Access to mark kinds: approved ones are public, proposals only for staff who manage marks there."""
 
     def visible(self, rows: QuerySet[MarkKind], viewer: Viewer, purpose: str) -> QuerySet[MarkKind]:  # noqa: ARG002
-        """Rows for any purpose."""
         keeping = viewer.scope(SENSITIVE)
         return rows.filter(keeping | Q(approved_at__isnull=False)) if keeping else rows
 
@@ -143,7 +138,6 @@ class VacancyPolicy:
     VERBS = ("people.edit", "access.manage")
 
     def visible(self, rows: QuerySet[Vacancy], viewer: Viewer, purpose: str) -> QuerySet[Vacancy]:  # noqa: ARG002
-        """Rows for any purpose."""
         hers = Q(pk__in=[])
         for verb in self.VERBS:
             hers |= Q(verb=verb) & viewer.scope(verb)
@@ -155,7 +149,6 @@ class VacancyPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Vacancy, VacancyPolicy())
     gate.register(DataRequest, DataRequestPolicy())
     gate.register(Person, PersonPolicy())

@@ -80,7 +80,6 @@ def _drop_handovers(rows: Sequence[Handover], now: datetime) -> int:
 
 
 def register() -> None:
-    """Name the classes of this package."""
     retention.register(Kept("people.consents", _("收回了的同意"), THREE_YEARS, _PROOF, _consents, retention.delete))
     retention.register(
         Kept("people.delegations", _("结束了的委托"), THREE_YEARS, _PROOF, _delegations, retention.delete)

@@ -70,6 +70,5 @@ def _deleted(instance: Person, **_: Any) -> None:
 
 
 def register() -> None:
-    """Name the kind."""
     search.register(Kind(PERSON, _("居民"), Person.objects.count, _people))
     post_delete.connect(_deleted, sender=Person, dispatch_uid="people.search")

@@ -40,7 +40,6 @@ def residents(span: Span, among: Iterable[int | None] = (), *, older_than: int =
 
 
 def register_own() -> None:
-    """Name the figure."""
     definitions.register(
         Definition(
             key="took-part",

@@ -24,7 +24,6 @@ class PlacePolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     gate.register(Place, PlacePolicy())
     gate.register(Grid, gate.Public("places.edit"))
     gate.register(Facility, gate.Public("map.edit"))

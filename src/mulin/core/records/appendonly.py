@@ -54,7 +54,6 @@ def _plain() -> list[str]:
 
 
 def tables() -> list[str]:
-    """The protected tables."""
     return [*_plain(), *_brought]
 
 

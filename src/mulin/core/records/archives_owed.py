@@ -31,7 +31,6 @@ def _undecided(viewer: Viewer, _now: datetime) -> QuerySet[Appraisal]:
 
 
 def register() -> None:
-    """Name the kinds."""
     owed.register(
         owed.Kind(
             name="records.appraise",

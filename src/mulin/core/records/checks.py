@@ -49,7 +49,6 @@ def register(check: Check) -> None:
 
 
 def all_checks() -> list[Check]:
-    """Every check there is."""
     return list(_checks.values())
 
 
@@ -156,14 +155,12 @@ def _sealed() -> Iterator[int | Finding]:
 
 
 def _triggers() -> Iterator[int | Finding]:
-    """The locks of the database itself."""
     for name in appendonly.missing():
         yield Finding(name, f"数据库里少了保护锁 {name}：运行 mulin migrate 可以装回")
     yield 1
 
 
 def _numbers() -> Iterator[int | Finding]:
-    """Every thread has at least its opening entry."""
     silent = Thread.objects.annotate(said=Count("entries")).filter(said=0)
     for number in silent.values_list("number", flat=True):
         yield Finding(number, f"{number} 在台账里没有任何条目")
@@ -171,7 +168,6 @@ def _numbers() -> Iterator[int | Finding]:
 
 
 def register_own() -> None:
-    """The register's own checks."""
     register(Check("台账链", Entry.objects.count, _chain))
     register(Check("每日校验码", Day.objects.count, _days))
     register(Check("密封的原话", Entry.objects.filter(payload__contains='"sealed":"').count, _sealed))

@@ -115,7 +115,6 @@ def list_entry_days(
 
 
 def parse(text: str) -> date:
-    """Read a day or a moment in ISO form."""
     return datetime.fromisoformat(text) if "T" in text else date.fromisoformat(text)
 
 
@@ -212,7 +211,6 @@ def tell(label: str, was: str, value: str) -> str:
 
 
 def register_own() -> None:
-    """Name the sentence of the register."""
     entry_text.register_verb(
         DAY_CORRECTED, lambda line: (_("更正了日期"), tell(*(line.payload[name] for name in ("label", "was", "now"))))
     )

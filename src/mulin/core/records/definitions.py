@@ -46,7 +46,6 @@ def shifted(day: date, months: int) -> date:
 
 
 def last_day(month: date) -> date:
-    """The last day of a month."""
     return shifted(month, 1) - timedelta(days=1)
 
 

@@ -64,5 +64,4 @@ def _run(work: Work) -> None:
 
 
 def register() -> None:
-    """Name the job."""
     jobs.register(KIND, _run, title=gettext_lazy("删除文件"), attempts=ATTEMPTS)

@@ -201,6 +201,5 @@ def _check() -> Iterator[int | checks.Finding]:
 
 
 def register() -> None:
-    """Join `mulin verify` and the public register."""
     checks.register(checks.Check("收支", Money.objects.count, _check))
     entry_text.register_verb(VERB, tell)

@@ -161,7 +161,6 @@ recusals = DeprecatedList(register_recusal)
 
 
 def kinds() -> list[Kind]:
-    """Every registered kind."""
     return list(_KINDS.values())
 
 

@@ -62,16 +62,13 @@ class SqliteSnapshot:
         self.connection = sqlite3.connect(copy, isolation_level=None)
 
     def rows(self, statement: str) -> Iterator[Sequence[Any]]:
-        """What a query gives."""
         yield from self.connection.execute(statement)
 
     def tables(self) -> list[str]:
-        """Every table there is."""
         named = "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
         return [name for (name,) in self.rows(named)]
 
     def columns(self, table: str) -> list[str]:
-        """The columns of a table."""
         return [name for (name,) in self.connection.execute("SELECT name FROM pragma_table_info(?)", [table])]
 
     def data(self) -> Iterator[bytes]:
@@ -101,18 +98,15 @@ class PostgresSnapshot:
         self.name = str(self.cursor.fetchone()[0])
 
     def rows(self, statement: str) -> Iterator[Sequence[Any]]:
-        """What a query gives."""
         self.cursor.execute(statement)
         while some := self.cursor.fetchmany(2000):
             yield from some
 
     def tables(self) -> list[str]:
-        """Every table there is."""
         query = "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()"
         return [name for (name,) in self.rows(query)]
 
     def columns(self, table: str) -> list[str]:
-        """The columns of a table."""
         return [one.name for one in self.own.introspection.get_table_description(self.cursor, table)]
 
     def data(self) -> Iterator[bytes]:

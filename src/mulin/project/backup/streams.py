@@ -53,13 +53,11 @@ class Tally:
         self.file, self.size, self.sha = file, 0, hashlib.sha256()
 
     def write(self, data: bytes, /) -> int:
-        """Write, count, hash."""
         self.sha.update(data)
         self.size += len(data)
         return self.file.write(data)
 
     def flush(self) -> None:
-        """To the disk."""
         self.file.flush()
 
 
@@ -70,12 +68,10 @@ class Unsqueezed:
         self.out, self.engine = out, zlib.decompressobj(GZIP)
 
     def write(self, data: bytes, /) -> int:
-        """Unsqueeze some."""
         self.out.write(self.engine.decompress(data))
         return len(data)
 
     def flush(self) -> None:
-        """Pass it on."""
         self.out.flush()
 
     def end(self) -> None:

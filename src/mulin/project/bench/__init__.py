@@ -127,7 +127,6 @@ def peak_memory_mb() -> float:
 
 
 def names() -> list[str]:
-    """The benches there are."""
     return sorted(module.name for module in pkgutil.iter_modules(__path__) if module.name not in FURNITURE)
 
 

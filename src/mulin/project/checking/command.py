@@ -17,7 +17,6 @@ UNSAFE = 2
 
 
 def add_parser(commands: Any) -> None:
-    """Add `check` to the subcommands."""
     one: argparse.ArgumentParser = commands.add_parser(
         "check", help="name what is unsafe or missing here; status 0 fine, 1 wants care, 2 unsafe"
     )

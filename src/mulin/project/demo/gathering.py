@@ -167,7 +167,6 @@ class Gathering:
         self._did()
 
     def ends(self, now: datetime) -> None:
-        """It is over."""
         meetings.close(number=self.number, by=self.by, now=now)
         self._did()
 

@@ -59,7 +59,6 @@ def _print_latest(work: Work) -> None:
 
 
 def register() -> None:
-    """Name the job."""
     jobs.register(JOB, _print_latest, title=_("排印演示用的社区报"), attempts=2)
 
 

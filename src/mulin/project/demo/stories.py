@@ -105,7 +105,6 @@ def load(folder: Path = FOLDER) -> tuple[Story, ...]:
 
 
 def read(file: Path) -> dict[str, Any]:
-    """A TOML file of the demo."""
     return tomllib.loads(file.read_text("utf-8"))
 
 

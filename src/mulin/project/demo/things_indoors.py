@@ -28,7 +28,6 @@ from mulin.project.demo.drawing import (
 
 
 def lamp(b: Brush, x: float, y: float, s: float) -> None:
-    """A lamp that is lit, hanging from above."""
     top = y - s * 1.35
     b.glow(x, top + s * 0.2, s * 0.85)
     b.line([(x, top - s * 0.5), (x, top)], INK, s * 0.03)
@@ -53,7 +52,6 @@ def stairs(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def rail(b: Brush, x: float, y: float, s: float) -> None:
-    """Steps with a rail that runs past the last one."""
     stairs(b, x, y, s)
     slope = [(x - s * 0.95, y - s * 0.62), (x + s * 0.85, y - s * 1.5), (x + s * 1.12, y - s * 1.5)]
     for step in range(4):
@@ -83,7 +81,6 @@ def chalk(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def socket(b: Brush, x: float, y: float, s: float) -> None:
-    """An old lamp socket, burnt black all round."""
     b.disc(x, y - s * 0.72, s * 0.62, "#cbb893")
     b.disc(x, y - s * 0.72, s * 0.5, "#8c7a60")
     b.disc(x, y - s * 0.72, s * 0.38, "#2f2b28")
@@ -142,7 +139,6 @@ def book(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def hand(b: Brush, x: float, y: float, s: float) -> None:
-    """A hand on a rail."""
     b.line(
         [
             (x - s * 1.3, y - s * 0.35),
@@ -195,7 +191,6 @@ def jars(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def boxes(b: Brush, x: float, y: float, s: float) -> None:
-    """Boxes put up neatly."""
     for column, row in ((-0.5, 0), (0.1, 0), (0.7, 0), (-0.2, 1), (0.4, 1), (0.1, 2)):
         left, bottom = x + (column - 0.35) * s, y - row * s * 0.44
         b.box(left, bottom - s * 0.42, left + s * 0.56, bottom, ("#cda977", "#c49a63", "#d6b888")[row], 6)
@@ -203,7 +198,6 @@ def boxes(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def speaker(b: Brush, x: float, y: float, s: float) -> None:
-    """A loudspeaker turned down."""
     b.box(x - s * 0.45, y - s * 1.25, x + s * 0.45, y, INK, 18)
     b.disc(x, y - s * 0.42, s * 0.3, DARK_STEEL)
     b.disc(x, y - s * 0.42, s * 0.14, STEEL)

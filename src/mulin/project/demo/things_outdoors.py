@@ -31,7 +31,6 @@ from mulin.project.demo.drawing import (
 
 
 def post(b: Brush, x: float, y: float, s: float) -> None:
-    """Street lamps in a row."""
     for step in (-0.75, 0.0, 0.75):
         at, high = x + step * s, s * (1.25 - 0.25 * (step + 0.75))
         b.glow(at + s * 0.2, y - high + s * 0.08, s * 0.38)
@@ -40,7 +39,6 @@ def post(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def fence(b: Brush, x: float, y: float, s: float) -> None:
-    """A railing along the way."""
     for step in range(9):
         px = x - s + step * s * 0.25
         b.line([(px, y), (px, y - s * 0.62)], WOOD, s * 0.05)
@@ -49,7 +47,6 @@ def fence(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def bench(b: Brush, x: float, y: float, s: float) -> None:
-    """A long bench."""
     for px in (-0.7, 0.7):
         b.line([(x + px * s, y), (x + px * s, y - s * 0.42)], INK, s * 0.07)
     b.box(x - s * 0.95, y - s * 0.48, x + s * 0.95, y - s * 0.38, WOOD, 10)
@@ -77,7 +74,6 @@ def boat(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def tree(b: Brush, x: float, y: float, s: float) -> None:
-    """A full old tree with some fruit."""
     b.shape([(x - s * 0.12, y), (x + s * 0.12, y), (x + s * 0.06, y - s * 0.8), (x - s * 0.06, y - s * 0.8)], "#7b5535")
     for px, py, r in ((-0.35, -0.9, 0.36), (0.35, -0.9, 0.36), (0, -1.2, 0.45), (0, -0.85, 0.38)):
         b.disc(x + px * s, y + py * s, r * s, MOSS if r > 0.4 else LEAF)
@@ -123,7 +119,6 @@ def roof(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def car(b: Brush, x: float, y: float, s: float) -> None:
-    """A van in the lane."""
     body = b.chance.choice((SURFACE, "#d7e0dc", "#e2c79a"))
     b.box(x - s, y - s * 0.72, x + s * 0.75, y - s * 0.14, body, 26)
     b.shape(
@@ -144,7 +139,6 @@ def car(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def ambulance(b: Brush, x: float, y: float, s: float) -> None:
-    """An ambulance that got through."""
     car(b, x, y, s)
     b.box(x - s * 0.47, y - s * 0.66, x - s * 0.35, y - s * 0.4, RED)
     b.box(x - s * 0.54, y - s * 0.59, x - s * 0.28, y - s * 0.47, RED)
@@ -184,7 +178,6 @@ def people(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def bin_(b: Brush, x: float, y: float, s: float) -> None:
-    """Tubs and bins, washed."""
     for px, colour, high in ((-0.55, MOSS, 0.75), (0.1, BLUE, 0.7), (0.7, BRICK, 0.5)):
         b.shape(
             [
@@ -206,7 +199,6 @@ def bin_(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def cover(b: Brush, x: float, y: float, s: float) -> None:
-    """A new manhole cover, flush with the ground."""
     b.disc(x, y - s * 0.12, s * 0.8, "#4a5552", 0.42)
     b.disc(x, y - s * 0.16, s * 0.74, DARK_STEEL, 0.4)
     for step in range(-3, 4):
@@ -245,7 +237,6 @@ def lane(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def cat(b: Brush, x: float, y: float, s: float) -> None:
-    """An animal sitting very straight."""
     coat = b.chance.choice(("#d38b4a", "#b98a60", "#5b5a57"))
     b.shape([(x - s * 0.35, y), (x + s * 0.35, y), (x + s * 0.18, y - s * 0.65), (x - s * 0.18, y - s * 0.65)], coat)
     b.disc(x, y - s * 0.1, s * 0.36, coat, 0.45)
@@ -276,7 +267,6 @@ def quilts(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def stones(b: Brush, x: float, y: float, s: float) -> None:
-    """Stones, laid or piled."""
     for step in range(14):
         row = step // 5
         px = x - s * 0.95 + (step % 5) * s * 0.46 + row * s * 0.16

@@ -14,7 +14,6 @@ PAUSE = 2  # seconds between two tries of `add --wait`
 
 
 def add_parser(commands: Any) -> None:
-    """Add `district` to the subcommands."""
     steps = commands.add_parser("district", help="a district's view over streets").add_subparsers(
         dest="what", required=True
     )

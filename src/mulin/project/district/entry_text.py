@@ -45,5 +45,4 @@ def acting(by: Viewer, now: datetime) -> AbstractContextManager[Acts]:
 
 
 def register() -> None:
-    """Name the sentences."""
     entry_text.register((KIND,), lambda line: (str(TELL[line.verb]), ""))

@@ -33,7 +33,6 @@ def _decide_by(received: date) -> date:
 
 
 def register() -> None:
-    """Add the kinds."""
     owed.register(
         owed.Kind(
             name="district.alarm",

@@ -46,7 +46,6 @@ class DistrictPolicy:
 
 
 def register() -> None:
-    """Name the policies."""
     for model in (Street, Alarm, MethodCard):
         gate.register(model, DistrictPolicy())
     gate.register(Offer, gate.Holders(PUBLISH))

@@ -138,7 +138,6 @@ def ask_due(now: datetime) -> None:
 
 
 def register() -> None:
-    """Name the job."""
     jobs.register(
         JOB,
         _run,

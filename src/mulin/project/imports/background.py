@@ -184,7 +184,6 @@ def _back(job: Job) -> tuple[str, Text] | None:
 
 
 def register() -> None:
-    """Name the kinds."""
     jobs.register(
         KIND,
         run,

@@ -13,7 +13,6 @@ ADDRESS = "https://raw.githubusercontent.com/NateScarlet/holiday-cn/master/YEAR.
 
 
 def add_parser(commands: Any) -> None:
-    """Add holidays to the kinds of `mulin import`."""
     one: argparse.ArgumentParser = commands.add_parser("holidays", help="a year's days off (JSON of holiday-cn)")
     one.add_argument("file", help=f"a copy of {ADDRESS}, or - for standard input")
     one.add_argument("--dry-run", action="store_true", help="read only")

@@ -30,5 +30,4 @@ class ImportPolicy:
 
 
 def register() -> None:
-    """Name the policy."""
     gate.register(Import, ImportPolicy())

@@ -185,7 +185,6 @@ def _looked_at(kind: Kind, draft: Draft) -> Plan:
 
 
 def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, mapped: Mapped) -> dict[str, Any]:
-    """What was understood, for the page."""
     other = meant(kind, sheet.head)
     return {
         "rows": len(sheet.lines),

@@ -21,7 +21,6 @@ HOUSES = ("building",)
 
 
 def add_parser(commands: Any) -> None:
-    """Add streets to the kinds of `mulin import`."""
     one: argparse.ArgumentParser = commands.add_parser("streets", help="ways, shops, buildings of a map (.osm.pbf)")
     one.add_argument("file", type=Path)
     one.add_argument("--name", default="", help="of the street, where none is registered yet")

@@ -27,7 +27,6 @@ An installation lives here, but its key is missing. Put its mulin.env back, or s
 
 
 def add_parser(commands: Any) -> None:
-    """Add `init` to the subcommands."""
     one: argparse.ArgumentParser = commands.add_parser("init", help="set up a real, empty installation")
     one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district")
     one.add_argument("--address", default="", metavar="URL", help=f"what people open; else {THIS_COMPUTER}")

@@ -21,7 +21,6 @@ VERIFY = ("mulin", "verify")
 
 
 def add_parser(commands: Any) -> None:
-    """Add `move` to the subcommands."""
     one = commands.add_parser("move", help="carry everything into another, empty database")
     targets = "postgresql://… or sqlite:///path/mulin.sqlite3; for the files alone: store (MULIN_S3_*) or home"
     one.add_argument("--to", required=True, metavar="URL", help=targets)

@@ -28,7 +28,6 @@ def _rows(viewer: Viewer, _now: datetime) -> QuerySet[Job]:
 
 
 def register() -> None:
-    """Add the kind."""
     owed.register(
         owed.Kind(
             name="upkeep.night",

@@ -67,5 +67,4 @@ def _onward(job: Job) -> tuple[str, Text] | None:
 
 
 def register() -> None:
-    """Name the kind."""
     jobs.register(KIND, work_for, title=gettext_lazy("算结对方案"), leads_to=_onward)

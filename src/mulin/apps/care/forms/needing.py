@@ -18,7 +18,6 @@ HALF = timedelta(days=183)
 
 
 def ticks(label: Any, known: dict[str, Text], *, required: bool = False) -> forms.MultipleChoiceField:
-    """Boxes to tick."""
     return forms.MultipleChoiceField(
         label=label, choices=list(known.items()), required=required, widget=forms.CheckboxSelectMultiple
     )

@@ -172,6 +172,5 @@ def contract_state_cell(row: Contract) -> Cell:
 
 
 def payout_state_cell(row: Payout) -> Cell:
-    """Return where a payout stands."""
     word, style = PAYOUT_STATES[row.state]
     return Cell(word, style=style)

@@ -177,6 +177,5 @@ def sweep(*, now: datetime) -> None:
 
 
 def register() -> None:
-    """Name the jobs."""
     jobs.register(CONVERT, _convert, title=gettext_lazy("转换空中课堂的录像和录音"))
     jobs.register(lessons.OFFER, _offer, title=gettext_lazy("把空中课堂的录像放到网上"))

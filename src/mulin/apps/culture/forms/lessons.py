@@ -51,8 +51,6 @@ class WordsForm(forms.Form):
 
 
 class BeginForm(WithPlaces, WordsForm):
-    """A new lesson."""
-
     place = forms.ModelChoiceField(
         label=_("所属社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )

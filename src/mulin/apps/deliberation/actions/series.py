@@ -37,7 +37,6 @@ def concerns(meeting: Meeting) -> dict[str, str]:
 
 
 def join(*, number: str, series: Series, by: Viewer, now: datetime) -> SeriesStep:
-    """Make a meeting part of a series."""
     with room_transaction(number, by=by, now=now) as room:
         order = series.steps.count() + 1
         room.apply_entry("series_joined", {"series": str(series.uuid), "order": order})

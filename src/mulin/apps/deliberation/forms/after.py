@@ -18,7 +18,6 @@ Choices = Sequence[tuple[str, str]]
 
 
 def offer(form: forms.Form, name: str, choices: Choices) -> None:
-    """What there is to choose from in a field of this form."""
     field: Any = form.fields[name]
     field.choices = choices
 

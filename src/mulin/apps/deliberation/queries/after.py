@@ -29,7 +29,6 @@ class After:
 
     @property
     def meeting(self) -> Meeting:
-        """The meeting."""
         return self.read.meeting
 
     @property

@@ -35,5 +35,4 @@ def _convert(work: Work) -> None:
 
 
 def register() -> None:
-    """Name the job."""
     jobs.register(CONVERT, _convert, title=gettext_lazy("转换录音"))

@@ -53,7 +53,6 @@ def found(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
 
 
 def of_year(rows: QuerySet[DiaryEntry], year: int) -> QuerySet[DiaryEntry]:
-    """What was heard in a year."""
     return rows.filter(heard_at__gte=midnight(date(year, 1, 1)), heard_at__lt=midnight(date(year + 1, 1, 1)))
 
 

@@ -183,5 +183,4 @@ def _lead_onward(job: Job) -> tuple[str, Text] | None:
 
 
 def register() -> None:
-    """Name the job."""
     jobs.register(JOB, _run, title=gettext_lazy("读取地图文件"), leads_to=_lead_onward)

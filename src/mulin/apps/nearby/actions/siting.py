@@ -143,5 +143,4 @@ def _onward(job: Job) -> tuple[str, Text]:
 
 
 def register() -> None:
-    """Name the job."""
     jobs.register(JOB, _run, title=gettext_lazy("算一算放在哪里好"), leads_to=_onward)

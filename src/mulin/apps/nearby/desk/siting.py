@@ -72,7 +72,6 @@ STYLES = {rules.ASKED: "state state--waiting", rules.FOUND: "state state--doing"
 
 
 def link_studies() -> Link:
-    """Return the link to the list of studies."""
     return Link(_("选址测算"), reverse("nearby:studies"))
 
 

@@ -312,5 +312,4 @@ def _onward(job: Job) -> tuple[str, Text]:
 
 
 def register() -> None:
-    """Name the job."""
     jobs.register(JOB, _run, title=gettext_lazy("排报纸"), leads_to=_onward)

@@ -17,7 +17,6 @@ from mulin.core.refusals import Refusal, need
 
 
 def send(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
-    """Hand it in to be looked at."""
     with writing(by=by, now=now) as writer:
         article = take(uuid, by)
         if not words(article.parts):

@@ -128,5 +128,4 @@ def _run(work: Work) -> None:
 
 
 def register() -> None:
-    """Name the job."""
     jobs.register(JOB, _run, title=gettext_lazy("排报纸"))

@@ -41,7 +41,6 @@ STATES: dict[str, tuple[Text, str]] = {
 
 
 def link_articles() -> Link:
-    """Return the link to this list."""
     return Link(_("文章公告"), reverse("press:desk"))
 
 

@@ -21,7 +21,6 @@ HOME_PHOTO = "home_photo"  # the role of its attachment
 
 
 def community(code: str) -> Place | None:
-    """A community by its code."""
     return Place.objects.filter(kind__in=COMMUNITIES, code=code).first()
 
 

@@ -84,7 +84,6 @@ def faults(card: Card) -> Iterator[str]:
 
 
 def check(card: Card) -> None:
-    """Insist that the card can be used."""
     found = list(faults(card))
     need(not found, " ".join(found))
 

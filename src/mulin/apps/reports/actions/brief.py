@@ -119,7 +119,6 @@ def choose(*, number: str, matters: Iterable[str], by: Viewer) -> int:
 
 
 def leave_out(*, number: str, matter: str, by: Viewer) -> None:
-    """Take a matter out again."""
     with transaction.atomic():
         brief = _take(number, by, Brief.State.DRAFT)
         brief.matters.remove(*Matter.objects.filter(thread__number=matter))

@@ -101,6 +101,5 @@ def _back(job: Job) -> tuple[str, Text]:  # noqa: ARG001
 
 
 def register() -> None:
-    """Name the job."""
     tells = {"topics": _("热点问题数"), "voices": _("分析的诉求数")}
     jobs.register(NAME, gather, title=_("分析热点问题"), tells=tells, leads_to=_back)

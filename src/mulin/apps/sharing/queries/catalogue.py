@@ -30,7 +30,6 @@ def _texts(keys: Sequence[int] | None) -> Iterator[search.Text]:
 
 
 def register() -> None:
-    """Join the search index."""
     search.register(search.Kind(ITEM, _("能借的书和东西"), Item.objects.count, _texts))
 
 

@@ -122,7 +122,6 @@ def make(*, plan: Plan, by: Viewer, now: datetime, key: str = "") -> Survey:
 
 
 def store(survey: Survey, questions: list[Question]) -> None:
-    """Keep the questions."""
     survey.questions = canon.dumps([one.plain() for one in questions])
     survey.save(update_fields=["questions"])
 

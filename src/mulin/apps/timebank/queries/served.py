@@ -46,7 +46,6 @@ class Sum:
     helpers: int = 0
 
     def __add__(self, other: Sum) -> Sum:
-        """Both together."""
         return Sum(self.times + other.times, self.minutes + other.minutes, self.helpers + other.helpers)
 
     @property

@@ -126,6 +126,5 @@ def counts(row: Learnt) -> dict[tuple[str, str], int]:
 
 
 def register() -> None:
-    """Name the job."""
     tells = {"examples": _("学了几件事"), "erased": _("连同删掉的话一起删掉的版本")}
     jobs.register(NAME, learn, title=_("学社工定的类别"), tells=tells)

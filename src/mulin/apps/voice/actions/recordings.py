@@ -90,5 +90,4 @@ def find_changed() -> Iterator[Finding]:
 
 
 def register() -> None:
-    """Name the job."""
     jobs.register(CONVERT, _convert, title=gettext_lazy("转换录音"))

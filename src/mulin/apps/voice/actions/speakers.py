@@ -108,5 +108,4 @@ def on_people_moved(event: PeopleMoved) -> None:
 
 
 def subscribe() -> None:
-    """Listen to what changes about people."""
     events.subscribe(PeopleMoved, on_people_moved)

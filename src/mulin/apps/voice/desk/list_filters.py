@@ -56,7 +56,6 @@ def _list_units(request: Request) -> list[tuple[object, str]]:
 
 
 def build_state_filter(request: Request, match: Callable[[str], Q]) -> ChoiceFilter:
-    """Return the filter by state."""
     linked = {name: label for name, label in conditions.LINKED_STATES.items() if name in request.GET.getlist("state")}
     return ChoiceFilter("state", _("状态"), (conditions.STATES | linked).items(), apply=match_any(match))
 

@@ -197,7 +197,6 @@ class Step(NamedTuple):
 
 
 def last_day(end: datetime | None) -> str:
-    """When a clock runs out."""
     return deadline(end)
 
 

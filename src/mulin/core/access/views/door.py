@@ -115,7 +115,6 @@ def second(request: Request) -> HttpResponse:
 
 @page(everybody=True, get=False, post=True)
 def sign_out(request: Request) -> HttpResponse:
-    """Leave."""
     auth.logout(request)
     messages.success(request, _("您已经退出。"))
     return redirect("access:door")

@@ -49,7 +49,6 @@ def list_managed_places(viewer: Viewer) -> QuerySet[Place]:
 
 
 def link_accounts() -> Link:
-    """Return the link to the list of accounts."""
     return Link(TITLE, reverse("access:logins"))
 
 

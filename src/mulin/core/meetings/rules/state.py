@@ -16,11 +16,11 @@ class Said(Protocol):
     """The fields of a register entry that the meeting rules read."""
 
     @property
-    def verb(self) -> str: ...  # noqa: D102
+    def verb(self) -> str: ...
     @property
-    def at(self) -> datetime: ...  # noqa: D102
+    def at(self) -> datetime: ...
     @property
-    def payload(self) -> dict[str, Any]: ...  # noqa: D102
+    def payload(self) -> dict[str, Any]: ...
 
 
 class Phase(StrEnum):

@@ -78,7 +78,6 @@ def register(kind: Kind) -> None:
 
 
 def every() -> list[Kind]:
-    """Every kind there is."""
     return list(_kinds.values())
 
 

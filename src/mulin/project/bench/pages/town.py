@@ -149,7 +149,6 @@ def working_copy(size: Size) -> None:
 
 
 def leave() -> None:
-    """Let go of the database."""
     from django.db import connections  # noqa: PLC0415
 
     connections.close_all()
