@@ -33,7 +33,10 @@ def test_a_grant_holds_for_its_verb_at_its_place_and_below(db, grants, expected)
     Place.objects.bulk_create(Place(code=str(number), path=path) for number, path in enumerate(PATHS))
     viewer = Viewer(grants=tuple(grants))
     assert [path for path in PATHS if viewer.can("the.verb", path)] == expected
-    for scope in (viewer.scope("the.verb", "path"), viewer.scope("the.verb", "path", "below")):
+    for scope in (
+        viewer.build_scope_filter("the.verb", "path"),
+        viewer.build_scope_filter("the.verb", "path", "below"),
+    ):
         assert sorted(Place.objects.filter(scope).values_list("path", flat=True)) == expected
 
 

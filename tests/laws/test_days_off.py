@@ -25,7 +25,7 @@ NOTICE = "国务院办公厅关于2027年部分节假日安排的通知"
 
 
 def works(day: str) -> bool:
-    return calendar.fresh().works(date.fromisoformat(day))
+    return calendar.fresh().is_working_day(date.fromisoformat(day))
 
 
 RULES = [

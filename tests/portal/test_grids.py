@@ -80,7 +80,7 @@ def test_a_new_grid_takes_buildings_and_doors_from_others(town: Town) -> None:
     assert "桂花新村 3幢，现属第2网格" in page.text
     sent = {"name": "第三网格", "places": [town.roll.buildings["3"].uuid], "doors": "2-201", "key": "k" * 22}
     assert [town.secretary.post("/desk/grids/new/", sent).status_code for _twice in range(2)] == [302, 302]
-    homes = [GridMap().name(town.roll[key].place_path) for key in ("lu", "zhou", "jiang", "xu")]
+    homes = [GridMap().get_grid_name(town.roll[key].place_path) for key in ("lu", "zhou", "jiang", "xu")]
     assert (homes, Grid.objects.count()) == (["第1网格", "第三网格", "第三网格", ""], 3)
 
 
@@ -104,9 +104,9 @@ def test_an_edit_does_not_overwrite_a_newer_one_and_a_worker_cannot_edit(town: T
     assert town.bai.post(url, sent).status_code == 404
     assert town.secretary.post(url, {**sent, "name": "南片网格"}).status_code == 302
     assert "有人改过这个网格" in town.secretary.post(url, {**sent, "name": "北片网格"}).text
-    assert GridMap().name(town.roll["jiang"].place_path) == "南片网格"
+    assert GridMap().get_grid_name(town.roll["jiang"].place_path) == "南片网格"
     town.secretary.post(url, {"do": "remove"})
-    assert GridMap().name(town.roll["jiang"].place_path) == "第1网格"  # which names the compound
+    assert GridMap().get_grid_name(town.roll["jiang"].place_path) == "第1网格"  # which names the compound
 
 
 def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town) -> None:

@@ -131,7 +131,7 @@ def test_with_everything_off_no_page_links_into_a_practice(town: world.World, ro
         return {link for link in links if link.endswith("/") and not link.startswith(("/size/", "/language/"))}
 
     pages |= {link for page in pages for link in find_links(page)}
-    offers = state.get_switches().offers_link
+    offers = state.get_switches().is_url_enabled
     assert len(pages) > 10
     astray = [f"{page} {link}" for page in sorted(pages) for link in find_links(page) if not offers(link, SYSTEM)]
     assert not astray, "\n".join(astray)

@@ -36,7 +36,7 @@ def test_every_change_raises_the_revision_also_within_one_second(world: World) -
         hall.name = "大礼堂"
         with acting(hall.place_path, by=SYSTEM, now=at(1, 9)) as acts:
             hall.save()
-            acts.say("place_changed", **facts_of(hall))
+            acts.add_entry("place_changed", **facts_of(hall))
 
     seen = [events()[0]]
     for change in (

@@ -57,14 +57,14 @@ def test_the_last_state_is_taken_even_without_a_new_entry(town: Town, shelf: She
         wanted = made.folder.name, made.manifest.sequence
         assert chosen(shelf.root) == chosen(tmp_path / "copy", tmp_path / "safe") == wanted
         assert status.last_backup().name == made.folder.name
-    assert shelf.keys_files()[-1] == made.keys, "keys dated ahead would keep erased texts readable"
+    assert shelf.list_keys_files()[-1] == made.keys, "keys dated ahead would keep erased texts readable"
 
 
 def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: Shelf) -> None:
     first = night(shelf, 0)
     manifest.close(first.folder, replace(first.manifest, heads={"register": [10**6, ""]}))
     second = night(shelf, 100)
-    assert shelf.complete() == [second.folder, first.folder]
+    assert shelf.list_complete_sets() == [second.folder, first.folder]
     assert status.last_backup().overtaken_by == first.folder.name
 
 
@@ -104,24 +104,24 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
 def test_copies_share_photos_keep_keys_apart_and_are_thinned(town: Town, shelf: Shelf, tmp_path: Path) -> None:
     made = [night(shelf, day) for day in (0, 100, 105)]
     copy, safe = Shelf(tmp_path / "copy"), Shelf(tmp_path / "safe")
-    assert [one.name for one in copy.complete()] == [one.folder.name for one in made[1:]]
-    assert [one.name for one in safe.keys_files()] == [made[2].keys.name]
-    assert copy.keys_files() == safe.complete() == []
-    assert len({(one / "files" / town.photo.path).stat().st_ino for one in copy.complete()}) == 1
+    assert [one.name for one in copy.list_complete_sets()] == [one.folder.name for one in made[1:]]
+    assert [one.name for one in safe.list_keys_files()] == [made[2].keys.name]
+    assert copy.list_keys_files() == safe.list_complete_sets() == []
+    assert len({(one / "files" / town.photo.path).stat().st_ino for one in copy.list_complete_sets()}) == 1
 
 
 def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(town: Town, shelf: Shelf, tmp_path: Path) -> None:
     (tmp_path / "safe").rmdir()
     with pytest.raises(Unusable, match="mounted"):
         night(shelf, 0)
-    [copy] = Shelf(tmp_path / "copy").complete()
+    [copy] = Shelf(tmp_path / "copy").list_complete_sets()
     assert not status.copied(status.plan(), copy.name)
     assert not (tmp_path / "safe").exists()
 
 
 def test_the_copies_of_another_street_are_left_alone(town: Town, shelf: Shelf, tmp_path: Path) -> None:
     made = night(shelf, 0)
-    [theirs] = Shelf(tmp_path / "copy").complete()
+    [theirs] = Shelf(tmp_path / "copy").list_complete_sets()
     manifest.close(theirs, replace(made.manifest, first="another"))
     with pytest.raises(Unusable, match="another installation"):
         night(shelf, 100)

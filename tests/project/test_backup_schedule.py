@@ -55,7 +55,7 @@ def test_the_worker_makes_the_set_and_says_what_it_holds(
     last = status.last_backup()
     assert last is not None
     assert json.loads(job.told)["files"] == last.files == 1
-    assert Shelf(tmp_path / "backups").complete()
+    assert Shelf(tmp_path / "backups").list_complete_sets()
 
 
 def test_a_setting_nobody_can_read_is_the_jobs_failure(
@@ -66,4 +66,4 @@ def test_a_setting_nobody_can_read_is_the_jobs_failure(
     running.run_one(timezone.now)
     job.refresh_from_db()
     assert "MULIN_BACKUP_RECIPIENT" in job.failure
-    assert not Shelf(tmp_path / "backups").complete()
+    assert not Shelf(tmp_path / "backups").list_complete_sets()

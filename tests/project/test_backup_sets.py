@@ -105,9 +105,9 @@ def test_a_set_is_whole_while_others_write(town: Town, shelf: Shelf) -> None:
         try:
             while not stop.is_set():
                 with writing(by=town.world.worker, now=timezone.now()) as writer:
-                    thread = writer.lock(town.second)
+                    thread = writer.lock_thread(town.second)
                     for _ in range(3):
-                        writer.entry(thread, "said", {})
+                        writer.add_entry(thread, "said", {})
         except BaseException as error:  # noqa: BLE001 - told below
             wrong.append(error)
         finally:
@@ -134,13 +134,13 @@ def test_what_a_killed_backup_left_goes_and_is_never_taken_for_a_set(town: Town,
     (half / "data").write_bytes(b"half")
     unfinished = shelf.sets / "20260102T000000Z"
     unfinished.mkdir()
-    assert shelf.complete() == []
+    assert shelf.list_complete_sets() == []
     assert status.last_backup(shelf.root) is None
     with pytest.raises(Unusable, match="没有做完"):
         manifest.read(unfinished)
     making.make(shelf, RULE, now=timezone.now())
     assert not half.exists()
-    assert len(shelf.complete()) == 1
+    assert len(shelf.list_complete_sets()) == 1
 
 
 def test_plain_copies_of_a_killed_run_go_at_the_next(
@@ -155,15 +155,15 @@ def test_plain_copies_of_a_killed_run_go_at_the_next(
 
 
 def test_one_backup_at_a_time(shelf: Shelf) -> None:
-    with shelf.alone(), pytest.raises(Unusable, match="另一个备份"), Shelf(shelf.root).alone():
+    with shelf.lock_folder(), pytest.raises(Unusable, match="另一个备份"), Shelf(shelf.root).lock_folder():
         pytest.fail("two at once")
-    with shelf.alone():
+    with shelf.lock_folder():
         pass
 
 
 def test_what_cannot_be_written_is_said(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("in the way")
-    with pytest.raises(Unusable, match="写不进去"), Shelf(tmp_path / "file").alone():
+    with pytest.raises(Unusable, match="写不进去"), Shelf(tmp_path / "file").lock_folder():
         pytest.fail("written")
 
 
@@ -178,16 +178,16 @@ def test_sets_and_keys_go_when_the_rule_says(tmp_path: Path) -> None:
     held: dict[int, set[str]] = {}
     for day in range(70):
         now = night + timedelta(days=day)
-        with shelf.alone():
+        with shelf.lock_folder():
             folder = shelf.sets / name_of(now)
             folder.mkdir()
             (folder / "manifest.json").touch()
             (shelf.keys / f"{name_of(now)}.keys").touch()
-            shelf.thin(rule, now)
-        held[day] = {path.name for path in shelf.complete()}
-        oldest_keys = min(path.name for path in shelf.keys_files())
+            shelf.prune_expired(rule, now)
+        held[day] = {path.name for path in shelf.list_complete_sets()}
+        oldest_keys = min(path.name for path in shelf.list_keys_files())
         assert oldest_keys >= name_of(now - timedelta(days=2))
-        assert len(shelf.keys_files()) == min(2, day + 1)
+        assert len(shelf.list_keys_files()) == min(2, day + 1)
     last = night + timedelta(days=69)
     days = {name_of(last - timedelta(days=back)) for back in range(5)}
     local = [(last - timedelta(days=back) + timedelta(hours=8)).date() for back in range(70)]
@@ -218,7 +218,7 @@ def test_everything_of_today_stays() -> None:
 @pytest.mark.parametrize("text", ["", "14", "14,8", "0,8,3", "14,8,0", "a,b,c", "14,8,3,1", "-1,2,3"])
 def test_a_rule_nobody_can_read_is_refused(text: str) -> None:
     with pytest.raises(Unusable, match="MULIN_BACKUP_KEEP"):
-        Rule.read(text)
+        Rule.parse_setting(text)
 
 
 def test_only_the_owner_reads_sets_and_keys(town: Town, shelf: Shelf) -> None:

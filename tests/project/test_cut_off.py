@@ -143,7 +143,7 @@ def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> 
         migrated.furnish(home.folder, home.url)
         without_room(home, "backup", "--to", str(shelf.root))
     assert not list(shelf.root.rglob(".making-*"))
-    assert len(shelf.complete()) == 1
+    assert len(shelf.list_complete_sets()) == 1
 
 
 def moved_at_last(places: list[tuple[str, str, str]], postgres_url: str, tmp_path: Path) -> None:

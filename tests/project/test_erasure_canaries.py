@@ -145,7 +145,7 @@ def _gives_a_file(voice: Voice, her: Person, now: object) -> None:
     """A photo she brings to the counter."""
     with writing(by=SYSTEM, now=now, on_behalf_of=str(her.uuid)) as writer:  # type: ignore[arg-type]
         row = attachments.keep(voice.thread, world.photo("navy"), role="voice", caption=WORDS["file"], now=writer.now)
-        writer.entry(voice.thread, "corrected", {"photos": [row.sha256]})
+        writer.add_entry(voice.thread, "corrected", {"photos": [row.sha256]})
 
 
 def _goes_to_a_meeting(town: world.World, her: Person) -> None:

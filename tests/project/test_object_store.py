@@ -144,7 +144,7 @@ def test_verify_and_backup_name_a_photo_that_the_store_lost(town: Town, tmp_path
 def test_no_backup_is_made_without_the_store(town: Town, store: dict[str, str], tmp_path: Path) -> None:
     with take_away(store), pytest.raises(storage.StorageUnavailable):
         making.make(Shelf(tmp_path), Rule(), now=timezone.now())
-    assert Shelf(tmp_path).complete() == []
+    assert Shelf(tmp_path).list_complete_sets() == []
 
 
 def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since(

@@ -156,7 +156,7 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     kept = status.last_drill(shelf.root)
     assert kept is not None
     assert (kept.name, kept.at, kept.good, kept.checked) == (done.name, now, True, done.checked)
-    data = made.folder / made.manifest.part("data").name
+    data = made.folder / made.manifest.get_part("data").name
     data.write_bytes(data.read_bytes()[:-9])
     failed = drilling.drill(shelf, now=now)
     assert not failed.good

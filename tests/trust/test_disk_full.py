@@ -121,8 +121,8 @@ def half(folder: Path, data: bytes) -> int:
 @pytest.mark.django_db
 def test_a_photo_that_does_not_fit_leaves_no_half(monkeypatch: pytest.MonkeyPatch) -> None:
     with writing(by=SYSTEM, now=NOON) as writer:
-        made = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        writer.entry(made, "said", {})
+        made = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        writer.add_entry(made, "said", {})
     with monkeypatch.context() as patch:
         patch.setattr(Path, "write_bytes", half)
         with pytest.raises(OSError, match="No space"):

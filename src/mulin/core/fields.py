@@ -126,7 +126,7 @@ class _Timed(_Typed, ReadbackField):
     def clean(self, value: Any) -> Any:
         """Return the cleaned time, once the user has been shown how it was parsed."""
         read = super().clean(value)
-        self.read_back(value, read)
+        self.require_confirmation(value, read)
         return read
 
     def describe(self, text: str, value: time | datetime) -> str:
@@ -192,7 +192,7 @@ class ReadField(ReadbackField, forms.CharField):
             return self.empty
         with validating():
             read = self.read(text)
-        self.read_back(text, read)
+        self.require_confirmation(text, read)
         return read
 
 
@@ -280,7 +280,7 @@ class TokenForm(forms.Form):
 
     key = TokenField(required=False)
 
-    def begin_at_mistake(self) -> None:
+    def focus_first_error(self) -> None:
         """Move the autofocus to the first field with an error, for keyboard users."""
         wrong = next((name for name in self.fields if name in self.errors), None)
         if wrong:

@@ -55,7 +55,7 @@ class Viewer:
         """Return whether the viewer holds the permission for at least one place."""
         return verb in self.verbs
 
-    def scope(self, verb: str, column: str = "place_path", lookup: str = "startswith") -> Q:
+    def build_scope_filter(self, verb: str, column: str = "place_path", lookup: str = "startswith") -> Q:
         """Return a Q for the rows whose place path lies where the viewer holds the permission.
 
         Pass `lookup="below"` where the index of the path is the best way to the rows.
@@ -117,7 +117,7 @@ class Holders:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         """Filter a queryset to the places where the viewer holds the policy's permission."""
-        return rows.filter(viewer.scope(self.verb, self.column))
+        return rows.filter(viewer.build_scope_filter(self.verb, self.column))
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:  # noqa: ARG002
         """Allow any operation, reading included, to holders of the policy's permission at the row's place."""

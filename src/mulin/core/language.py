@@ -64,7 +64,7 @@ class Names:
     def __init__(self, key: str, rows: Callable[[], QuerySet[Any, Any]]) -> None:
         self.key, self.rows = key, rows
 
-    def title(self, name: str) -> str:
+    def translate_name(self, name: str) -> str:
         """Return a name in the active language; English names are loaded together at most once a minute."""
         if not in_english():
             return name

@@ -53,7 +53,7 @@ class Sum(NamedTuple):
             return Rate(self.good, self.n).interval
         return None if self.low is None or self.high is None else (self.low, self.high)
 
-    def beyond_chance(self, other: Sum) -> int:
+    def compare_significantly(self, other: Sum) -> int:
         """Return 1 or -1 if this value is significantly above or below the other, otherwise 0."""
         mine, theirs = self.interval, other.interval
         return (mine[0] > theirs[1]) - (mine[1] < theirs[0]) if mine and theirs else 0
@@ -96,7 +96,7 @@ def _cover(sizes: dict[str, int], hidden: set[str]) -> set[str]:
 
 
 class Book:
-    """The stored values of some indicators up to a month; without `series`, only this year's and last year's."""
+    """The stored values of some indicators up to a month; without `list_monthly_counts`, only this year's and last year's."""
 
     def __init__(self, month: date, wanted: Collection[Definition], *, series: bool = False) -> None:
         self.month = month
@@ -148,7 +148,7 @@ class Book:
                 found[community_path(one.path)].add(one.estate)
         return found | {one.path: {VILLAGE} for one in self.communities if one.kind == Kind.VILLAGE}
 
-    def current(self, one: Definition, month: date | None = None) -> Count | None:
+    def find_current_count(self, one: Definition, month: date | None = None) -> Count | None:
         """Return an indicator's count as of a month, never adding up months of different versions."""
         month, counts = month or self.month, self.counts[one.key]
         if one.shape is Shape.ASKED:
@@ -162,24 +162,24 @@ class Book:
             found.again = _added([it.again or it for it in year])
         return found
 
-    def earlier(self, one: Definition, now: Count | None) -> Count | None:
+    def find_previous_count(self, one: Definition, now: Count | None) -> Count | None:
         """Return an indicator's count of a year earlier, or that of the previous survey."""
         if one.shape is not Shape.ASKED:
-            return self.current(one, shifted(self.month, -YEAR))
+            return self.find_current_count(one, shifted(self.month, -YEAR))
         return next((it for it in reversed(self.counts[one.key].values()) if it is not now), None)
 
-    def _residents(self, month: date) -> Count | None:
+    def _find_nearest_population(self, month: date) -> Count | None:
         counts = self.counts[RESIDENTS]
         return counts[min(counts, key=lambda at: abs(at - month))] if counts else None
 
-    def redrawn(self, place: str, one: Count, other: Count) -> bool:
+    def has_boundary_changed(self, place: str, one: Count, other: Count) -> bool:
         """Return whether a place's population changed so much that two counts cannot be compared."""
-        sizes = sorted(living[place].n for it in (one, other) if (living := self._residents(it.month)))
+        sizes = sorted(living[place].n for it in (one, other) if (living := self._find_nearest_population(it.month)))
         return bool(sizes) and (sizes[1] - sizes[0]) * REDRAWN > sizes[1]
 
-    def hidden(self, one: Definition, count: Count) -> set[str]:
+    def compute_suppressed_places(self, one: Definition, count: Count) -> set[str]:
         """Return the places to hide: those under ten people, and enough others to defeat subtraction."""
-        top, living = self.top.path, self._residents(count.month)
+        top, living = self.top.path, self._find_nearest_population(count.month)
 
         def size(good: int, n: int) -> int:
             # Of a survey neither those who said yes nor the others may be few.
@@ -210,11 +210,13 @@ class Book:
             found |= _cover(listed(places), found - {""})
         return found - {""}
 
-    def series(self, one: Definition, place: str) -> list[tuple[Count, bool]]:
+    def list_monthly_counts(self, one: Definition, place: str) -> list[tuple[Count, bool]]:
         """Return each stored month, latest first, and whether it may be shown; summed months mask each other."""
         counts = list(reversed(self.counts[one.key].values()))
         found = {
-            str(it.month) for it in counts if place in self.hidden(definitions.named(one.key, it.version) or one, it)
+            str(it.month)
+            for it in counts
+            if place in self.compute_suppressed_places(definitions.named(one.key, it.version) or one, it)
         }
         if one.shape is Shape.SUMMED:
             for year in (counts[:YEAR], counts[YEAR:]):

@@ -114,7 +114,7 @@ def _write(rows: Sequence[Measured], top: str, turn: int, now: datetime) -> None
         for row in rows:
             row.turn, row.counted_at = turn, now
         Measured.objects.bulk_create(rows)
-        acts.say("month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_digest(rows))
+        acts.add_entry("month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_digest(rows))
 
 
 def latest(today: date) -> date | None:

@@ -45,7 +45,7 @@ class ReadbackField(forms.Field):
         """Return the parsed value in words, or "" if the typed text is already plain."""
         return ""
 
-    def read_back(self, text: object, value: Any) -> None:
+    def require_confirmation(self, text: object, value: Any) -> None:
         """Raise a `ValidationError` from `clean` unless the user has been shown this parsed value."""
         if self.bound is None or not isinstance(text, str) or not text.strip():
             return

@@ -45,7 +45,9 @@ def find_public_page(thread: Thread) -> str:
 
 def address(thread: Thread) -> str:
     """Return the path of a thread's public page, or "" if it has none or its feature is switched off."""
-    is_offered = thread.kind in PAGES and get_switches().offers(PAGES[thread.kind][0], PASSER_BY, thread.place_path)
+    is_offered = thread.kind in PAGES and get_switches().is_enabled_for(
+        PAGES[thread.kind][0], PASSER_BY, thread.place_path
+    )
     return find_public_page(thread) if is_offered else ""
 
 

@@ -107,7 +107,7 @@ def one_class(request: Request, name: str) -> HttpResponse:
     due = retention.due(kept, now=now)
     count = retention.count(due)
 
-    def ask(form: ReasonForm) -> str:
+    def propose_disposal(form: ReasonForm) -> str:
         row = appraisals.ask(kept=kept, reason=form.cleaned_data["reason"], by=request.viewer, now=now)
         return reverse("archives-list", args=[row.uuid])
 
@@ -130,7 +130,7 @@ def one_class(request: Request, name: str) -> HttpResponse:
     )
     action = Action(
         _("提请销毁"),
-        ask,
+        propose_disposal,
         ReasonForm,
         offered=count > 0,
         note=_("要另一位同事批准才销毁。") + rest,

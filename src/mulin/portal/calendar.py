@@ -108,7 +108,7 @@ def _free(first: date, last: date) -> Iterator[Happening]:
 
 def _keep_offered(found: list[Happening], within: str) -> list[Happening]:
     switches = get_switches()
-    return [one for one in found if not one.url or switches.offers_link(one.url, PASSER_BY, within)]
+    return [one for one in found if not one.url or switches.is_url_enabled(one.url, PASSER_BY, within)]
 
 
 def _business(viewer: Viewer, first: date, last: date, within: str) -> list[Happening]:
@@ -180,14 +180,16 @@ def calendar(request: Request) -> HttpResponse:
     within = place.path if place else ""
     business = _business(request.viewer, first, after, within)
 
-    def draw() -> SafeString:
+    def render_month() -> SafeString:
         found = sorted(_keep_offered(business + _activities(first, after, within, timezone.now()), within), key=_order)
         days = [(day, list(there)) for day, there in groupby(found, key=attrgetter("day"))]
         over = [row for row in days if row[0] < today] if first <= today < after else []
         return render_to_string("portal/calendar_month.html", {"days": days[len(over) :], "over": over, "today": today})
 
     context = {
-        "month": built(f"calendar.{first}.{within}.{today}.{business!r}", draw),  # shared by all who may see the same
+        "month": built(
+            f"calendar.{first}.{within}.{today}.{business!r}", render_month
+        ),  # shared by all who may see the same
         "first": first,
         "before": first - A_DAY,
         "after": after,
@@ -227,6 +229,6 @@ def feed(request: Request) -> HttpResponse:
         *occasions.list_feed_events(since, within=within),
     ]
     switches = get_switches()
-    events = [event for event in events if switches.offers_link(event.path, PASSER_BY, within)]
+    events = [event for event in events if switches.is_url_enabled(event.path, PASSER_BY, within)]
     title = _("%(place)s的日历") % {"place": home.title if home else ""}
     return shared(serve_feed(request, events, title=title, file="calendar.ics"), 900)

@@ -87,7 +87,7 @@ def robots(request: Request) -> HttpResponse:
 def sitemap(request: Request) -> HttpResponse:
     """Return the XML sitemap: fixed pages, communities, then threads by latest change."""
     pages: list[tuple[str, datetime | None]] = [
-        (reverse(name), None) for name in ALWAYS if get_switches().offers(name, PASSER_BY)
+        (reverse(name), None) for name in ALWAYS if get_switches().is_enabled_for(name, PASSER_BY)
     ]
     pages += [(reverse("community", args=[place.code]), None) for place in communities()]
     pages += [(address(thread), thread.changed_at) for thread in _latest()[:MOST]]

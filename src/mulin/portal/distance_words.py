@@ -55,12 +55,12 @@ class Told:
     @cached_property
     def count(self) -> Count | None:
         """Return the indicator's current stored count."""
-        return self.book.current(self.one)
+        return self.book.find_current_count(self.one)
 
     @cached_property
     def hidden(self) -> set[str]:
         """Return the places for which the indicator is withheld."""
-        return self.book.hidden(self.one, self.count) if self.count else set()
+        return self.book.compute_suppressed_places(self.one, self.count) if self.count else set()
 
     @cached_property
     def cell(self) -> Sum | None:
@@ -141,18 +141,18 @@ class Told:
     @cached_property
     def before(self) -> str:
         """Describe last year's figure and whether the difference is significant."""
-        now, then = self.count, self.book.earlier(self.one, self.count)
-        if then is None or not then[self.place].n or self.place in self.book.hidden(self.one, then):
+        now, then = self.count, self.book.find_previous_count(self.one, self.count)
+        if then is None or not then[self.place].n or self.place in self.book.compute_suppressed_places(self.one, then):
             return ""
         if then.version != self.one.version:
             return _("数法改过，不和以前的比。")
         facts = {"when": month_name(then.month), "n": amount(self.one, then[self.place])}
         said = [_("%(when)s是 %(n)s。") % facts]
-        if now and self.cell and self.book.redrawn(self.place, now, then):
+        if now and self.cell and self.book.has_boundary_changed(self.place, now, then):
             said.append(_("那以后这里的范围或者人口变了很多，两个数不能比。"))
         elif self.cell and self.one.chance:
             verdicts = (_("差别可能只是碰巧。"), _("现在高了，不是碰巧。"), _("现在低了，不是碰巧。"))
-            said.append(verdicts[self.cell.beyond_chance(then[self.place])])
+            said.append(verdicts[self.cell.compare_significantly(then[self.place])])
         return joined(said)
 
     @property
@@ -166,15 +166,23 @@ class Told:
     @cached_property
     def cautions(self) -> str:
         """Return the data-quality warnings: staff-entered answers, their bias and any later recount."""
-        return joined([self.written, *self._cautions(self.count, self.cell)]) if self.count and self.cell else ""
+        return (
+            joined([self.written, *self._list_bias_and_recount_notes(self.count, self.cell)])
+            if self.count and self.cell
+            else ""
+        )
 
-    def _cautions(self, count: Count, cell: Sum) -> Iterator[str]:
+    def _list_bias_and_recount_notes(self, count: Count, cell: Sum) -> Iterator[str]:
         noted, own = Rate(cell.noted_good, cell.noted), Rate(cell.good - cell.noted_good, cell.n - cell.noted)
         # Compare the two groups only if no count in either is small enough to identify somebody.
         if all(it.n and not (0 < it.good < LEAST or 0 < it.n - it.good < LEAST) for it in (noted, own)):
             yield _("替记的回答里是 %(noted)s%%，其余的是 %(own)s%%。") % {"noted": noted.percent, "own": own.percent}
         again = count.again
-        if again and again[self.place][:2] != cell[:2] and self.place not in self.book.hidden(self.one, again):
+        if (
+            again
+            and again[self.place][:2] != cell[:2]
+            and self.place not in self.book.compute_suppressed_places(self.one, again)
+        ):
             # No counts: their difference would tell of the one person whose record changed.
             facts = {"day": short_day(local_day(again.at)), "n": amount(self.one, again[self.place])}
             yield (

@@ -64,7 +64,7 @@ def _open(request: Request, key: str = "", *, series: bool = False) -> tuple[Boo
 def _door(request: Request, told: Told, place: Place) -> tuple[str, str] | None:
     """Return a link to act on an indicator; residents get the list of buildings that miss out, if any do."""
     for door in told.one.doors:
-        if not get_switches().offers(door.name, request.viewer, place.path):
+        if not get_switches().is_enabled_for(door.name, request.viewer, place.path):
             continue
         if not door.verb and told.one.rows == "buildings" and told.cell and told.cell.good < told.cell.n:
             return f"{reverse('distance-rows', args=[told.one.key])}?place={place.path}", _("看还差哪些楼")
@@ -99,7 +99,7 @@ def _cells(one: Definition, cell: Sum, *, told: bool) -> list[str]:
 def _months(book: Book, one: Definition, place: str) -> Iterator[list[str]]:
     """Yield an indicator's rows by month, marking years without a survey and changes of method."""
     year, version = book.month.year, one.version
-    for count, told in book.series(one, place):
+    for count, told in book.list_monthly_counts(one, place):
         if one.shape is Shape.ASKED:
             yield from ([str(gap), _("没有问"), ""] for gap in range(year, count.month.year, -1))
             year = count.month.year - 1
@@ -109,14 +109,14 @@ def _months(book: Book, one: Definition, place: str) -> Iterator[list[str]]:
         cells, again = _cells(one, count[place], told=told), count.again
         if told and again and again[place].n and again[place].figure != count[place].figure:
             said = _("（后来重数是 %(n)s）") % {"n": amount(one, again[place])}
-            cells[0] += "" if place in book.hidden(one, again) else said
+            cells[0] += "" if place in book.compute_suppressed_places(one, again) else said
         yield [month_name(count.month), *cells]
 
 
 def _beside(told: Told, count: Count, place: str) -> list[str]:
     one, cell, shown = told.one, count[place], place not in told.hidden
     verdicts = (_("看不出差别"), _("高一些，不是碰巧"), _("低一些，不是碰巧"))
-    verdict = verdicts[cell.beyond_chance(count[told.book.top.path])] if shown and cell.n else ""
+    verdict = verdicts[cell.compare_significantly(count[told.book.top.path])] if shown and cell.n else ""
     return [*_cells(one, cell, told=shown), *[verdict] * one.chance]
 
 

@@ -147,14 +147,14 @@ def _seat(viewer: Viewer) -> str:
 
 def _list_footer(viewer: Viewer) -> list[_Entry]:
     switches = get_switches()
-    return [entry for entry in FOOTER if switches.offers(entry.name, viewer)]
+    return [entry for entry in FOOTER if switches.is_enabled_for(entry.name, viewer)]
 
 
 def _name_practice_off(request: HttpRequest, viewer: Viewer) -> Text:
     """Return the title of the page's feature if it is switched off for the URL's community or the viewer."""
     match = request.resolver_match
     owner = find_owner(match.view_name) if match else None
-    return owner.title if owner and not owner.always and not get_switches().offers_link(request.path, viewer) else ""
+    return owner.title if owner and not owner.always and not get_switches().is_url_enabled(request.path, viewer) else ""
 
 
 def _choose_phone(request: HttpRequest, viewer: Viewer, street: Duty) -> str:
@@ -173,7 +173,7 @@ def frame(request: HttpRequest) -> dict[str, Any]:
     language, phone = get_language(), _choose_phone(request, viewer, street)
     staff_menu: Any = SimpleLazyObject(lambda: build_menu(viewer, request.path))
 
-    def drawn(template: str, find: Callable[[], Iterable[Link | Section]]) -> Any:
+    def render_lazily(template: str, find: Callable[[], Iterable[Link | Section]]) -> Any:
         return SimpleLazyObject(lambda: _drawn(f"frame/{template}.html", tuple(find()), phone, language or ""))
 
     return {
@@ -189,14 +189,14 @@ def frame(request: HttpRequest) -> dict[str, Any]:
         "session_ends": lambda: sessions.ends_soon(request, now=timezone.now()) if viewer.ref else None,
         "idle_seconds": lambda: sessions.idle_seconds(request) if viewer.ref else 0,
         "here": request.get_full_path(),
-        "tabs": drawn("tabs", lambda: links(TABS, request.path)),
-        "mast_links": drawn("mast_links", lambda: links((*TABS, SEARCH), request.path)),
-        "footer_links": drawn(
+        "tabs": render_lazily("tabs", lambda: links(TABS, request.path)),
+        "mast_links": render_lazily("mast_links", lambda: links((*TABS, SEARCH), request.path)),
+        "footer_links": render_lazily(
             "footer_links", lambda: links((OWN_DOOR if viewer.ref else DOOR, *_list_footer(viewer)), "")
         ),
         "practice_off": lambda: _name_practice_off(request, viewer),
         "staff_menu": staff_menu,
-        "sidebar": drawn("sidebar", lambda: staff_menu.sections),
+        "sidebar": render_lazily("sidebar", lambda: staff_menu.sections),
         "official_account": lambda: find_account() is not None,
         "in_demo": settings.MULIN_MODE == "demo",
         "seat": SimpleLazyObject(lambda: _seat(viewer)),

@@ -97,7 +97,11 @@ def _is_shown(entry: Entry, viewer: Viewer) -> bool:
 
 def _list_shown(viewer: Viewer) -> list[Entry]:
     switches = get_switches()
-    return [entry for entry in menu.entries() if _is_shown(entry, viewer) and switches.offers(entry.url_name, viewer)]
+    return [
+        entry
+        for entry in menu.entries()
+        if _is_shown(entry, viewer) and switches.is_enabled_for(entry.url_name, viewer)
+    ]
 
 
 def _find_current(entries: Iterable[Entry], path: str) -> str:
@@ -117,7 +121,7 @@ def build_menu(viewer: Viewer, path: str) -> Menu:
     in_sidebar = _find_current((entry for entry in shown if entry.group in HEADINGS), path)
     in_bar = _find_current((entry for entry in shown if entry.group == Group.BOTTOM_BAR), path)
 
-    def collect(group: Group, current: str) -> tuple[Item, ...]:
+    def collect_items(group: Group, current: str) -> tuple[Item, ...]:
         return tuple(
             Item(one, find_address(one.url_name) + one.query, one.url_name == current)
             for one in shown
@@ -126,10 +130,10 @@ def build_menu(viewer: Viewer, path: str) -> Menu:
 
     sections: list[Section] = []
     for group, (title, icon) in HEADINGS.items():
-        if items := collect(group, in_sidebar):
+        if items := collect_items(group, in_sidebar):
             is_open = not sections or any(item.here for item in items)
             sections.append(Section(group, title, icon, items, is_open or (group, in_sidebar) == OPEN_ON_TODO))
-    return Menu(tuple(sections), collect(Group.TOP_BAR, ""), collect(Group.BOTTOM_BAR, in_bar))
+    return Menu(tuple(sections), collect_items(Group.TOP_BAR, ""), collect_items(Group.BOTTOM_BAR, in_bar))
 
 
 def list_shortcuts(viewer: Viewer) -> list[Item]:

@@ -87,7 +87,7 @@ def offices(request: Request, group: UUID) -> HttpResponse:
     row, today = gate.get(Group.objects.select_related("place"), viewer, "read", uuid=group), local_day(now)
     gate.need(viewer, "edit", row)
 
-    def give(form: OfficeForm) -> None:
+    def record_office(form: OfficeForm) -> None:
         data = form.cleaned_data
         person = None if data["outsider"] else named(form, "who", viewer)
         term = {name: data[name] for name in ("title", "starts_on", "ends_on")}
@@ -98,7 +98,7 @@ def offices(request: Request, group: UUID) -> HttpResponse:
 
     action = Action(
         _("登记任职"),
-        give,
+        record_office,
         partial(OfficeForm, initial={"starts_on": today}),
         offered=row.ended_on is None,
         note=_("任职不带登录和权限，那些在账号里另外给。"),

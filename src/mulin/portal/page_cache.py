@@ -37,7 +37,7 @@ def cached_page(view: View) -> View:
     """Decorate a view to cache its page for anonymous requests without a query string."""
 
     @wraps(view)
-    def answer(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
+    def cached_view(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         if request.GET or request.COOKIES.keys() - SAME_FOR_ALL:
             return view(request, *args, **kwargs)
         state, address = head(), request.build_absolute_uri(request.path)
@@ -53,4 +53,4 @@ def cached_page(view: View) -> View:
         etag, page = known
         return get_conditional_response(request, etag=etag) or HttpResponse(page, headers={"ETag": etag})
 
-    return answer
+    return cached_view

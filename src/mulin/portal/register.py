@@ -54,7 +54,7 @@ class CodeForm(forms.Form):
 def register(request: Request) -> HttpResponse:
     """Show the register's entries, newest first, without the text of private reports."""
 
-    def draw() -> SafeString:
+    def render_entries() -> SafeString:
         shown = queries.Lines(ROWS).get_page(request.GET.get("page"))
         rows = list(shown)
         lines = read(rows)
@@ -71,7 +71,7 @@ def register(request: Request) -> HttpResponse:
         return render_to_string("portal/register_lines.html", {"request": request, "page": shown, "table": table})
 
     context = {
-        "lines": built(f"register?{request.GET.urlencode()}", draw),
+        "lines": built(f"register?{request.GET.urlencode()}", render_entries),
         "day": queries.latest_day(),
         "form": CodeForm(),
     }

@@ -92,7 +92,7 @@ def held(viewer: Viewer, year: int, within: str = "") -> QuerySet[Meeting]:
     """List the meetings held in a year in the places where the viewer manages meetings."""
     first, last = (midnight(date(each, 1, 1)) for each in (year, year + 1))
     rows = Meeting.objects.filter(state__in=OVER, starts_at__gte=first, starts_at__lt=last)
-    rows = rows.filter(viewer.scope("meeting.call"), place_path__startswith=within)
+    rows = rows.filter(viewer.build_scope_filter("meeting.call"), place_path__startswith=within)
     return gate.visible(rows, viewer, "list")
 
 

@@ -125,11 +125,11 @@ def task_list(request: Request) -> HttpResponse:
     items, staff = list_items(viewer, now), bool(viewer.grants)
     grids = GridListing(request, "people.read", "task__place")
 
-    def describe(shown: list[Item]) -> list[Item]:
+    def add_details(shown: list[Item]) -> list[Item]:
         describe_items(shown, viewer, now, named=shown)
         return shown
 
-    def show_task(item: Item) -> Cell:
+    def build_task_cell(item: Item) -> Cell:
         return Cell(item.label, href=item.task.url, tags=((_("紧急"), "urgent"),) if item.task.kind.urgent else ())
 
     tabs = {"?view=mine": _("我的")} if staff else {}
@@ -138,11 +138,11 @@ def task_list(request: Request) -> HttpResponse:
         title=_("待办明细"),
         parent=Link(_("待办"), reverse("desk")),
         rows=items,
-        prepare=describe,
+        prepare=add_details,
         views=[ListView(label, href, len(select_items(items, href.partition("=")[2]))) for href, label in tabs.items()],
         filters=[*_build_filters(request, items), grids.build_filter()],
         columns=[
-            Column(_("待办"), show_task),
+            Column(_("待办"), build_task_cell),
             Column(_("对象 / 地点"), lambda item: Cell(item.whom, note=item.where) if item.whom else item.where),
             Column(_("社区"), "community", sort="community_path", shown=spans_communities(viewer)),
             grids.build_column(),

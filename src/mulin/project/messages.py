@@ -98,21 +98,21 @@ def run(
         raise BadTable(f"没有这个文件：{path}")
     data = path.read_bytes()
     found = read(data, sheet=sheet, most_rows=EVERY_ROW, most_bytes=ALL_BYTES, longest=ALL_BYTES)
-    found = found.part(0, limit) if limit else found
+    found = found.slice_rows(0, limit) if limit else found
     found, kind = returned.without_reasons(found) if returned.CHOICES in found.title else found, KINDS["voices"]
     last, given = memory.recall(kind.code, found.head, by), console.parse_answers(answers)
-    last = (memory.Memory(last.headings) if afresh else last).with_returned(found)
+    last = (memory.Memory(last.headings) if afresh else last).with_returned_columns(found)
     mapped = mapping(found.head, chosen, last)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_columns(last, found.head))
     draft = ask_questions(kind, found, mapped, by=by, community=place, given=given, remembered=last.answers)
     console.check_answers(draft, given, other_sheets=other_sheets)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_questions(draft))
     console.require_answers(draft)
-    choices = last.updated(found.head, mapped, draft)
+    choices = last.with_latest_choices(found.head, mapped, draft)
     carried = returned.collect_choices(found.head, draft) if draft.answers else {}
     found, mapped = draft.sheet, draft.mapped
     outcome = Outcome(unread=draft.unread_columns, told=[*found.told, *kind.remarks(found, mapped)], choices=carried)
-    first = found if dry else found.part(0, FIRST_ROWS)
+    first = found if dry else found.slice_rows(0, FIRST_ROWS)
     plan = kind.make(by=by, now=now, community=place).check(first, mapped)
     readings = describe_values(kind.code, draft, plan)
     outcome.told += console.describe_readings(readings if dry else replace(readings, figures=[]))
@@ -123,7 +123,7 @@ def run(
     history.finish(source)  # each batch is complete: what a run that was broken off brought in can be undone too
     outcome.source = source
     for start in range(0, len(found.lines), BATCH):
-        part = found.part(start, start + BATCH)
+        part = found.slice_rows(start, start + BATCH)
         plan = bring_in(kind, part, mapped, by=by, now=now, community=place, leave_out=True, source=source, whole=found)
         _add(outcome, plan, part)
         _progress(outcome)

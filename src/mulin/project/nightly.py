@@ -84,7 +84,7 @@ def verify(work: Work) -> None:
         if found:
             found &= set(checks.findings())
         rows = sum(check.size() for check in checks.all_checks())
-    work.tell(found=len(found), rows=rows)
+    work.report_counters(found=len(found), rows=rows)
 
 
 def register() -> None:

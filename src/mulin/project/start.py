@@ -107,12 +107,12 @@ def demo_only(view: View) -> View:
     """Decorate a view so that it responds with 404 outside demo mode."""
 
     @wraps(view)
-    def guarded(request: Request, *args: Any, **kwargs: Any) -> HttpResponse:
+    def demo_view(request: Request, *args: Any, **kwargs: Any) -> HttpResponse:
         if settings.MULIN_MODE != "demo":
             raise Http404
         return view(request, *args, **kwargs)
 
-    return guarded
+    return demo_view
 
 
 def need_demo() -> build.Built:

@@ -48,8 +48,8 @@ def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun
     for day, large_days in (("2026-06-01", 9), ("2026-03-01", 7), ("2026-03-01", 8)):
         books.set_rule(starts_on=iso(day), large_days=large_days, source="县里", **at("2026-03-01"))
     days = {"2026-02-28": 5, "2026-03-01": 8, "2026-05-31": 8, "2026-06-01": 9}
-    assert {day: LocalRule.on(iso(day)).large_days for day in days} == days
-    usual = LocalRule.on(iso("2026-02-28"))
+    assert {day: LocalRule.get_in_force(iso(day)).large_days for day in days} == days
+    usual = LocalRule.get_in_force(iso("2026-02-28"))
     assert (usual.small_fen, usual.small_years, usual.large_fen, usual.objection_days) == (0, 1, 50_000_00, 15)
 
 

@@ -15,14 +15,14 @@ def give(rules: Rules, n: int = 1) -> str:
 def test_each_opinion_is_answered_once_with_a_reason() -> None:
     rules = Rules()
     first, second = give(rules), give(rules, 2)
-    assert len(rules.room.unanswered(1)) == 2
+    assert len(rules.room.list_unanswered_opinions(1)) == 2
     for answer, reason, why in (("adopted", "", "请写理由"), ("maybe", "好", "请选采纳")):
         with refused(why):
             rules.say("opinion_answered", 2, opinion=first, answer=answer, reason=reason)
     rules.say("opinion_answered", 2, opinion=first, answer="refused", reason="消防通道不能停车")
     with refused("已经答复过"):
         rules.say("opinion_answered", 3, opinion=first, answer="adopted", reason="行")
-    assert [one.text for one in rules.room.unanswered(1)] == [rules.room.opinions[second].text]
+    assert [one.text for one in rules.room.list_unanswered_opinions(1)] == [rules.room.opinions[second].text]
     with refused("没有这条"):
         rules.say("opinion_answered", 3, opinion="none", answer="adopted", reason="行")
 

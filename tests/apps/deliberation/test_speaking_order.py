@@ -101,7 +101,7 @@ def test_everybody_who_asked_gets_one_turn_and_nobody_twice_before_another(asks:
             rules.ask(n, side, at=minute)
         except Refusal:
             continue
-    wanted = [rules.room.speeches[name].seat for name in rules.room.queue(1)]
+    wanted = [rules.room.speeches[name].seat for name in rules.room.list_floor_requests(1)]
     assert sorted(turns(rules)) == sorted(wanted)
     got = order(rules.room, 1, COUNCIL)
     for minute, name in enumerate(got, 100):  # following the list one by one, each is always the first of what is left

@@ -143,7 +143,7 @@ def test_the_community_says_who_holds_which_office(hall):
 def counting_town(world):
     poll = Poll(world.committee, "residents").register(hung=21)
     poll.seven().nominate("𠮷安", note="东院")
-    early = poll.state.hung_on("list")
+    early = poll.state.find_first_posting_date("list")
     voters.object_to_list(person=world.wang, text="漏了", on=early, **poll.how)
     voters.rule_on(order=1, upheld=False, text="户籍不在这里", **poll.how)
     voters.give_proxy(voter=poll.lines[0], holder=poll.lines[1], on=early, **poll.how)
@@ -220,7 +220,9 @@ def test_cached_parts_follow_the_register_and_the_viewer(hall, world, monkeypatc
 
 def test_the_register_names_door_ground_and_proxy(town, world):
     voters.enrol(people=[world.wang, "不在册的人"], ground="resident", **town.how)
-    voters.give_proxy(voter=town.lines[0], holder=town.lines[1], on=town.state.hung_on("list"), **town.how)
+    voters.give_proxy(
+        voter=town.lines[0], holder=town.lines[1], on=town.state.find_first_posting_date("list"), **town.how
+    )
     page = signed_in("office-1", "office", world.street).get(reverse("election:register", args=[town.number])).text
     rows = {row[0]: row[1:] for row in read_rows(page)}
     assert rows[world.wang.name] == [world.door.title, "户籍不在这里，在这里常住", "本人到站"]

@@ -96,7 +96,7 @@ def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world
     voters.bring_box(voter=town.lines[0], box=2, **town.how)
     for giver in town.lines[1:3]:
         voters.give_proxy(voter=giver, holder=town.lines[0], on=town.today - timedelta(days=2), **town.how)
-    sizes = register.Stations(town.file).sizes(town.row.voters.all())
+    sizes = register.Stations(town.file).count_ballots_by_box(town.row.voters.all())
     assert {box.name: n for box, n in sizes.items()} == {"礼堂": 9, "上门": 3}
     town.hang("proxies").seven().print(15)
     boxes.hand_box(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
@@ -201,4 +201,4 @@ def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall,
     assert all(f"<b>{name}</b>" in page for name in both)
     members = [one for one in serving(world.committee.kind, world.gh.path, hall.today) if "李五" in one.name]
     assert [one.name for one in members] == both
-    assert all(one.is_same(None, "李五") for one in members)  # a login of that name does not count her votes
+    assert all(one.is_same_person(None, "李五") for one in members)  # a login of that name does not count her votes

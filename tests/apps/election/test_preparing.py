@@ -65,7 +65,7 @@ def test_a_list_hangs_with_at_least_one_name():
 
 def test_a_result_hangs_no_earlier_than_the_last_vote_ended():
     void = step(printed(ready()), "ballots_voided", "2026-12-18", reason="印错了")
-    assert hang(void, "result", "2026-12-18").hung_on("result") == iso("2026-12-18")
+    assert hang(void, "result", "2026-12-18").find_first_posting_date("result") == iso("2026-12-18")
     counted = voted(void, ["o-oo-"] * 12)
     assert (counted.stale, hang(counted, "result", DAY, today="2026-12-22").stale) == ({"result"}, set())
     for state, day in ((void, "2026-12-17"), (counted, "2026-12-19"), (ready(), DAY)):

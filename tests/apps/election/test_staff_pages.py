@@ -60,7 +60,7 @@ def test_a_cancelled_election_gives_its_reason_and_offers_nothing(town, office):
 
 
 def test_an_objection_is_read_beside_its_ruling(town, world, office):
-    voters.object_to_list(person=world.wang, text="漏了我家", on=town.state.hung_on("list"), **town.how)
+    voters.object_to_list(person=world.wang, text="漏了我家", on=town.state.find_first_posting_date("list"), **town.how)
     label, href = read_filled_button(office.get(address(town, "keep")).text)
     assert (label, "漏了我家" in office.get(href).text) == ("处理申诉", True)
     ruling = {"do": "ruling", "key": uuid4().hex, "order": 1, "upheld": "no", "text": "户籍不在这里"}
@@ -85,7 +85,9 @@ def test_voters_are_registered_one_after_another_or_by_building(world, office):
 
 
 def test_the_export_follows_the_filter_and_is_logged_for_giver_and_holder(town, office):
-    voters.give_proxy(voter=town.lines[0], holder=town.lines[1], on=town.state.hung_on("list"), **town.how)
+    voters.give_proxy(
+        voter=town.lines[0], holder=town.lines[1], on=town.state.find_first_posting_date("list"), **town.how
+    )
     lines = office.get(address(town, "register"), {"way": "proxy", "save": "csv"}).text.splitlines()
     assert [line.split(",")[::3] for line in lines[1:]] == [["选民00", "由选民01代"]]
     assert set(Look.objects.values_list("subject", flat=True)) == {one.uuid for one in town.people[:2]}

@@ -73,7 +73,7 @@ def test_the_file_closes_only_after_each_party_has_a_copy(how, wang):
     assert Notification.objects.filter(person=wang, text__contains="司法确认").count() == 1
     assert not Entry.objects.filter(payload__regex="王桂芳|漏水|防水|老和").exists()
     assert personal_data.find("mediation").erase(wang, how["by"], NOW).kept
-    assert queries.read(**how).latest("terms") == "重做防水"
+    assert queries.read(**how).get_latest_note("terms") == "重做防水"
 
 
 def test_a_session_may_lie_366_days_back_and_no_more(how):
@@ -82,7 +82,7 @@ def test_a_session_may_lie_366_days_back_and_no_more(how):
     with pytest.raises(Refusal, match="和今天之间"):
         actions.note_session(on=TODAY - timedelta(days=367), text="去年谈过", **how)
     actions.note_session(on=TODAY - timedelta(days=366), text="去年谈过", **how)
-    assert queries.read(**how).latest("session") == "去年谈过"
+    assert queries.read(**how).get_latest_note("session") == "去年谈过"
 
 
 def test_a_changed_agreement_or_mediator_needs_a_new_yes(how):
@@ -107,7 +107,7 @@ def test_a_party_reads_and_answers_only_her_own_part(town, how, wang):
     actions.answer(party=1, answer="no", **own)
     assert list(paper.offered(queries.read(**own))) == ["ending"]
     assert personal_data.find("mediation").erase(wang, how["by"], NOW).gone == 1
-    assert not queries.read(**how).latest("dispute")
+    assert not queries.read(**how).get_latest_note("dispute")
 
 
 def test_a_party_or_her_household_neither_mediates_nor_keeps_the_file(town, how, wang):

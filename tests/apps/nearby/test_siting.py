@@ -71,7 +71,8 @@ def test_no_other_choice_is_better_and_the_proof_says_so(aim: str, count: int) -
         task = Task(aim, count, seconds, weight)
         plan = task.solve()
         every = [
-            int(task.value(seconds[:, list(some)].min(axis=1)[:, None])[0]) for some in combinations(range(9), count)
+            int(task.compute_objective(seconds[:, list(some)].min(axis=1)[:, None])[0])
+            for some in combinations(range(9), count)
         ]
         assert plan.value == min(every)
         data = pack(task, plan)

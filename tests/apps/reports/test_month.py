@@ -54,18 +54,18 @@ def office(world: World) -> Client:
 
 def test_what_happened_is_counted(world: World, office: Client) -> None:
     found = counting.figures(MARCH, now=later(days=20))
-    counted = {what: found.of(what) for what in counting.KINDS}
+    counted = {what: found.get_count(what) for what in counting.KINDS}
     assert counted == {
         "heard": 4, "about": 3, "opened": 2, "promised": 1, "delivered": 1, "solved": 1, "not_solved": 0, "unjudged": 0,
         "reopened": 0, "late": 1, "raised": 0, "meetings": 0, "urged": 0, "watched": 0, "decided": 0,
     }  # fmt: skip
-    assert [(key, found.of("heard", key=key)) for key in found.keys("heard")] == [
+    assert [(key, found.get_count("heard", key=key)) for key in found.list_breakdown_keys("heard")] == [
         ("counter", 2),
         ("box", 1),
         ("phone", 1),
     ]
-    assert found.of("heard", place="BG/YX/") == 1
-    assert not counting.figures(Month(202602), now=later()).of("heard")
+    assert found.get_count("heard", place="BG/YX/") == 1
+    assert not counting.figures(Month(202602), now=later()).get_count("heard")
 
 
 def test_a_month_that_is_over_stays_when_a_voice_goes_to_another_community(world: World) -> None:
@@ -73,7 +73,7 @@ def test_a_month_that_is_over_stays_when_a_voice_goes_to_another_community(world
 
     def heard(place: str, days: int) -> tuple[int, int]:
         month = Month(202603, place)
-        figure = counting.figures(month, "heard", now=later(days=days)).of("heard")
+        figure = counting.figures(month, "heard", now=later(days=days)).get_count("heard")
         return figure, counting.rows("heard", month, "", now=later(days=days)).count()
 
     assert heard("BG/GH/", 40) == (1, 1)
@@ -102,9 +102,9 @@ def test_a_voice_taken_out_of_its_matter_is_no_longer_counted_under_its_category
     found = counting.figures(MARCH, now=later(days=20))
     voice = counting.rows("about", MARCH, "", now=later(days=20)).get(channel="phone")
     matter = voice.links.get().matter.thread.number
-    before = found.of("about")
+    before = found.get_count("about")
     joining.unlink(voice=voice.thread.number, matter=matter, reason="别的灯", by=world.worker, now=later(days=2))
-    assert counting.figures(MARCH, now=later(days=20)).of("about") == before - 1
+    assert counting.figures(MARCH, now=later(days=20)).get_count("about") == before - 1
     assert counting.rows("about", MARCH, "shared", now=later(days=20)).count() == before - 1
 
 

@@ -84,6 +84,6 @@ def test_a_month_that_is_over_says_with_whom_it_was_late_then(world: World) -> N
     assert (len(lines), lines[0], lines[-1]) == (10, "2026年3月，百果街道收到诉求1条。", "街道催办1次，督办1件。")
     assert f"{world.property.name}1件" in lines[-2]
     assert ten_lines(now, "百果街道")[0].endswith("收到诉求0条，上月是1。")
-    assert now.whole("opened").compared == (1, None)
-    assert report(Month(202703), [], world.clerk, now=later(days=400)).whole("opened").compared[1] == 1
+    assert now.get_total_line("opened").compared == (1, None)
+    assert report(Month(202703), [], world.clerk, now=later(days=400)).get_total_line("opened").compared[1] == 1
     assert now.compared[0] == march.three

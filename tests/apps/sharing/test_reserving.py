@@ -47,13 +47,13 @@ def town(town: Town) -> Town:
 )
 def test_what_can_be_wished(first: str, last: str, hours: tuple[str, ...], weeks: int, refusal: str) -> None:
     wish = Wish(day(first), day(last), *map(time.fromisoformat, hours), weeks=weeks)
-    assert refusal_of(wish.spans, moment("2027-03-01 07:00")) == refusal
+    assert refusal_of(wish.list_spans, moment("2027-03-01 07:00")) == refusal
 
 
 def test_a_wish_covers_whole_days_or_its_hours_every_seven_days() -> None:
     now, first = moment("2027-03-01 07:00"), day("2027-03-02")
-    assert Wish(first, day("2027-03-03")).spans(now) == [(moment("2027-03-02"), moment("2027-03-04"))]
-    assert Wish(first, first, time(14), time(16), weeks=3).spans(now) == [
+    assert Wish(first, day("2027-03-03")).list_spans(now) == [(moment("2027-03-02"), moment("2027-03-04"))]
+    assert Wish(first, first, time(14), time(16), weeks=3).list_spans(now) == [
         (moment("2027-03-02 14:00"), moment("2027-03-02 16:00")),
         (moment("2027-03-09 14:00"), moment("2027-03-09 16:00")),
         (moment("2027-03-16 14:00"), moment("2027-03-16 16:00")),

@@ -50,24 +50,24 @@ def test_the_most_specific_and_then_the_latest_rule_holds(winner: Rule, loser: R
 
 def test_age_is_counted_by_the_year_of_birth() -> None:
     refusal = "要满 14 岁才能借（规矩）。请家里的大人来借。"
-    assert TERMS.too_young(2013, date(2026, 12, 31)) == refusal
-    assert TERMS.too_young(2013, date(2027, 1, 1)) == ""
-    assert TERMS.too_young(2012, date(2027, 1, 1)) == ""
-    assert TERMS.too_young(None, date(2027, 1, 1)) == ""
+    assert TERMS.describe_age_objection(2013, date(2026, 12, 31)) == refusal
+    assert TERMS.describe_age_objection(2013, date(2027, 1, 1)) == ""
+    assert TERMS.describe_age_objection(2012, date(2027, 1, 1)) == ""
+    assert TERMS.describe_age_objection(None, date(2027, 1, 1)) == ""
 
 
 def test_one_more_is_refused_from_the_limit_on() -> None:
-    assert TERMS.too_many(2) == ""
-    assert TERMS.too_many(3) == "同一类已经有 3 件，一次最多 3 件（规矩）。"
-    assert TERMS.too_many(4) == "同一类已经有 4 件，一次最多 3 件（规矩）。"
+    assert TERMS.describe_quantity_objection(2) == ""
+    assert TERMS.describe_quantity_objection(3) == "同一类已经有 3 件，一次最多 3 件（规矩）。"
+    assert TERMS.describe_quantity_objection(4) == "同一类已经有 4 件，一次最多 3 件（规矩）。"
 
 
 def test_a_limit_of_none_means_not_for_lending() -> None:
-    assert Terms(0, 7, 1, 14, "规矩").too_many(0) == "这个只能在这里用，不外借（规矩）。"
+    assert Terms(0, 7, 1, 14, "规矩").describe_quantity_objection(0) == "这个只能在这里用，不外借（规矩）。"
 
 
 def test_the_longest_loan_is_allowed_and_a_day_more_is_not() -> None:
-    assert [TERMS.too_long(days) for days in (6, 7, 8)] == ["", "", "一次最多借 7 天（规矩）。"]
+    assert [TERMS.describe_length_objection(days) for days in (6, 7, 8)] == ["", "", "一次最多借 7 天（规矩）。"]
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ def test_the_longest_loan_is_allowed_and_a_day_more_is_not() -> None:
     ],
 )
 def test_the_day_of_lending_is_the_first_day(days: int, today: date, due: date) -> None:
-    assert Terms(3, days, 1, 0, "").last_day(today) == due
+    assert Terms(3, days, 1, 0, "").compute_last_day(today) == due
 
 
 def test_a_loan_without_hours_runs_from_asking_to_the_end_of_its_due_day() -> None:
@@ -147,4 +147,4 @@ def test_a_late_thing_is_not_spare_today() -> None:
 
 def test_with_a_birth_date_the_least_age_is_reached_on_the_birthday():
     born = date(2013, 6, 30)
-    assert [bool(TERMS.too_young(2013, date(2027, 6, day), born)) for day in (29, 30)] == [True, False]
+    assert [bool(TERMS.describe_age_objection(2013, date(2027, 6, day), born)) for day in (29, 30)] == [True, False]

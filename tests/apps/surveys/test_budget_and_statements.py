@@ -32,7 +32,12 @@ def give(survey: Survey, code: str, *, typed: bool, **sent: object) -> None:
     form = AnswerForm(data, survey=survey, questions=questions(survey), typed=typed)
     assert form.is_valid(), form.errors
     answers.answer(
-        number=survey.thread.number, code=code, filled=form.filled(), door="web", by=PASSER_BY, now=later(days=2)
+        number=survey.thread.number,
+        code=code,
+        filled=form.to_filled_form(),
+        door="web",
+        by=PASSER_BY,
+        now=later(days=2),
     )
 
 

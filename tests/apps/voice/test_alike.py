@@ -91,25 +91,27 @@ def test_the_matter_of_another_community_must_be_very_near(world: World) -> None
 def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     keeper = open_texts.Keeper()
     heard(world)
-    assert len(keeper.near(SAID, now=NOON, most=9, least=0.1)) == 1
+    assert len(keeper.find_similar(SAID, now=NOON, most=9, least=0.1)) == 1
     seen = keeper._memory
-    assert len(keeper.near(SAID, now=later(hours=1), most=9, least=0.1)) == 1
+    assert len(keeper.find_similar(SAID, now=later(hours=1), most=9, least=0.1)) == 1
     assert keeper._memory is seen
-    keeper.near(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)
+    keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)
     assert keeper._memory is not seen
     keeper._memory.seq, keeper._memory.head = 1, "another register"
-    assert len(keeper.near(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1
+    assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1
     assert keeper._memory.head != "another register"
     monkeypatch.setattr(open_texts, "AT_ONCE", 1)
     started: list[open_texts.Thread] = []
     monkeypatch.setattr(open_texts.Thread, "start", lambda self: started.append(self))  # noqa: PLW0108 - a method
     for _ in range(3):
         heard(world)
-    assert len(keeper.near(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1, "the old one serves meanwhile"
+    assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1, (
+        "the old one serves meanwhile"
+    )
     (builder,) = started
     monkeypatch.setattr(open_texts, "connection", SimpleNamespace(close=lambda: None))  # the thread's own, otherwise
     builder.run()
-    assert len(keeper.near(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 4
+    assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 4
 
 
 def test_one_press_joins_the_voice_to_the_matter(world: World) -> None:

@@ -48,8 +48,8 @@ def test_a_due_day_ends_at_local_midnight_whatever_the_zone_did_that_year(start:
 def test_working_days_end_at_the_midnight_of_a_worked_day(start: datetime, days: int) -> None:
     end = clock.due(start, Allowance(working_days=days), KNOWN)
     assert is_midnight(end)
-    assert KNOWN.works(clock.last_day(end))
-    assert KNOWN.count(local_day(start) + timedelta(days=1), clock.last_day(end)) == days
+    assert KNOWN.is_working_day(clock.last_day(end))
+    assert KNOWN.count_working_days(local_day(start) + timedelta(days=1), clock.last_day(end)) == days
     assert end >= clock.due(start, Allowance(days=days))
 
 

@@ -131,7 +131,7 @@ def test_files_of_what_was_taken_back_go_after_thirty_days(world: World) -> None
     for voice in (kept, taken):
         with writing(by=world.worker, now=NOON) as writer:
             row = attachments.keep(voice.thread, photo(), role="voice", now=NOON)
-            writer.entry(voice.thread, "corrected", {"photos": [row.sha256]})
+            writer.add_entry(voice.thread, "corrected", {"photos": [row.sha256]})
     intake.withdraw(number=taken.thread.number, by=world.worker, now=NOON)
     assert run(later(days=30)) == {}
     assert run(later(days=31)) == {"voice.files": 1}

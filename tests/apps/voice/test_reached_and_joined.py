@@ -122,6 +122,6 @@ def test_a_flood_of_the_same_words_does_not_hide_the_matter(world: World) -> Non
     opened(world, number, title="三楼的楼道灯不亮")
     for _ in range(120):
         intake.record(by=Viewer(), now=NOON, words="楼道灯不亮", channel="web", place=world.gh, with_slip=False)
-    keeper.take(everything(local_day(NOON)))  # so many are read in the background otherwise
+    keeper.replace_snapshot(everything(local_day(NOON)))  # so many are read in the background otherwise
     found = alike("楼道灯不亮", viewer=Viewer(), path=world.gh.path, now=NOON, public=True)
     assert [one.number for one in found] == [number]

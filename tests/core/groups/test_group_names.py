@@ -36,13 +36,13 @@ def test_a_door_needs_no_english_name_and_a_place_of_that_name_keeps_its_own():
 def test_a_name_that_was_written_down_is_found_in_english():
     town = build()
     with override("en"):
-        assert NAMES.title("桂花物业") == "桂花物业"
+        assert NAMES.translate_name("桂花物业") == "桂花物业"
     edit_group(group=town.property, name="桂花物业", name_en="Guihua Property", by=SYSTEM, now=NOW)
     with override("en"):
-        assert NAMES.title("桂花物业") == "Guihua Property"
-        assert NAMES.title("从前的名字") == "从前的名字"
-    assert NAMES.title("桂花物业") == "桂花物业"
+        assert NAMES.translate_name("桂花物业") == "Guihua Property"
+        assert NAMES.translate_name("从前的名字") == "从前的名字"
+    assert NAMES.translate_name("桂花物业") == "桂花物业"
     namesake = group(town.yx, "YX:property", GroupKind.PROPERTY, "桂花物业")
     edit_group(group=namesake, name="桂花物业", name_en="Yinxing Property", by=SYSTEM, now=NOW)
     with override("en"):
-        assert NAMES.title("桂花物业") == "桂花物业"  # which of the two was meant is not known
+        assert NAMES.translate_name("桂花物业") == "桂花物业"  # which of the two was meant is not known

@@ -47,7 +47,7 @@ def in_steps(work: Work) -> None:
                 time.sleep(0.01)
         if work.facts.get("aloud"):
             say("after step", start)
-    work.tell(rows=rows)
+    work.report_counters(rows=rows)
 
 
 def know(run: object = in_steps, **more: object) -> None:

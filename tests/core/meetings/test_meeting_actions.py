@@ -42,7 +42,7 @@ def town():
 def matter(town):
     """A thread that wants a meeting."""
     with writing(by=SYSTEM, now=NOW) as writer:
-        thread = writer.open(
+        thread = writer.open_thread(
             kind="matter",
             place_code="GH",
             place_path=town.three.path,
@@ -51,7 +51,7 @@ def matter(town):
             title="路灯",
             public=True,
         )
-        writer.entry(thread, "noted", {})
+        writer.add_entry(thread, "noted", {})
     return thread.number
 
 

@@ -33,7 +33,7 @@ def secretary(town):
 @pytest.fixture
 def matter(town):
     with writing(by=SYSTEM, now=NOW) as writer:
-        thread = writer.open(
+        thread = writer.open_thread(
             kind="matter",
             place_code="GH",
             place_path="BG/GH/",
@@ -42,7 +42,7 @@ def matter(town):
             title="三幢的路灯",
             public=True,
         )
-        writer.entry(thread, "noted", {})
+        writer.add_entry(thread, "noted", {})
     return thread.number
 
 

@@ -179,7 +179,7 @@ def test_the_alarm_goes_out_whole_and_without_an_address(
     monkeypatch.setattr(alerts, "troubles", lambda _now: [trouble])
     watcher = alerts.Alerts()
     for _minute in range(alerts.EVERY):
-        watcher.look(at(12))
+        watcher.send_due_alerts(at(12))
     assert [values(one).get("news") or values(one)["title"] for one in provider.sent] == [
         "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它",
         "连不上 （略），请看",

@@ -43,7 +43,7 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
             for _person in range(2):  # also after the door was first looked at
                 known.append(Known(len(known), *somebody(chance)[:5], left=chance.random() < 0.1))
                 candidates.add(known[-1])
-            answer = match(row, candidates.of(row), listed)
+            answer = match(row, candidates.list_candidates(row), listed)
             assert answer == match(row, everybody(row, known), listed)
             asked[answer.why] += 1
     assert set(asked) == {None, *Why}
@@ -56,4 +56,4 @@ def test_a_row_has_few_candidates_in_a_care_home_with_one_telephone(family: str)
     candidates = Candidates(Listed(keys(row)[0] for row in rows))
     for pk, name in enumerate(names):
         candidates.add(Known(pk, f"王{name}", DOOR, phone="88001234"))
-    assert {len(candidates.of(row)) for row in rows} == {1}
+    assert {len(candidates.list_candidates(row)) for row in rows} == {1}

@@ -158,9 +158,9 @@ def test_what_is_said_can_be_typed_again(hours: str, language: str) -> None:
 def test_a_night_belongs_to_the_day_it_begins_on_and_holidays_close() -> None:
     bar = read("周日 22:00-02:00；节假日休息")
     assert bar
-    assert bar.open_at(datetime(2026, 3, 2, 1, 59))  # noqa: DTZ001 - a local moment
-    assert not bar.open_at(datetime(2026, 3, 2, 2, 0))  # noqa: DTZ001
-    assert not bar.open_at(datetime(2026, 3, 2, 1, 59), holiday=True)  # noqa: DTZ001
+    assert bar.is_open_at(datetime(2026, 3, 2, 1, 59))  # noqa: DTZ001 - a local moment
+    assert not bar.is_open_at(datetime(2026, 3, 2, 2, 0))  # noqa: DTZ001
+    assert not bar.is_open_at(datetime(2026, 3, 2, 1, 59), holiday=True)  # noqa: DTZ001
     assert bar.week == ((0, 120), (6 * 1440 + 1320, 10080))
 
 

@@ -21,8 +21,8 @@ GPS = 0x8825
 
 def thread() -> Thread:
     with writing(by=SYSTEM, now=NOON) as writer:
-        made = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        writer.entry(made, "said", {})
+        made = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        writer.add_entry(made, "said", {})
     return made
 
 

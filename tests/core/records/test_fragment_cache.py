@@ -40,7 +40,7 @@ def test_built_once_for_each_language_until_somebody_writes() -> None:
     with translation.override("en"):
         assert fragment_cache.built("a", make) == "<p>3</p>"
     with writing(by=SYSTEM, now=NOON) as writer:
-        thread = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        writer.entry(thread, "said", {"n": 1})
+        thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        writer.add_entry(thread, "said", {"n": 1})
     assert fragment_cache.built("a", make) == "<p>4</p>"
     assert made == ["zh-hans", "zh-hans", "en", "zh-hans"]

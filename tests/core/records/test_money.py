@@ -29,8 +29,8 @@ TEA = money.Sum("tea", 12_345, DAY, incoming=False, what="<茶叶>", receipt=b"%
 @pytest.fixture
 def thread() -> Thread:
     with writing(by=SYSTEM, now=NOON) as writer:
-        row = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        writer.entry(row, "said", {})
+        row = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        writer.add_entry(row, "said", {})
     return row
 
 
@@ -86,5 +86,5 @@ def test_the_form_reads_sums_as_people_write_them() -> None:
     sent = {"kind": "tea", "fen": "１.２万元", "day": "2026年3月5日", "what": "茶叶", "key": "k"}
     form = MoneyForm(sent, kinds=KINDS)
     assert form.is_valid()
-    assert (form.sum().fen, form.sum().incoming) == (1_200_000, False)
+    assert (form.build_money_line().fen, form.build_money_line().incoming) == (1_200_000, False)
     assert "三四千" in str(MoneyForm({**sent, "fen": "三四千"}, kinds=KINDS).errors["fen"])

@@ -21,9 +21,9 @@ pytestmark = pytest.mark.django_db
 
 def write(count: int = 3) -> Thread:
     with writing(by=SYSTEM, now=NOON) as writer:
-        thread = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         for index in range(count):
-            writer.entry(thread, "said", {"n": index, "text": "话"})
+            writer.add_entry(thread, "said", {"n": index, "text": "话"})
     return thread
 
 
@@ -147,7 +147,7 @@ def test_a_resealed_day_no_longer_has_the_printed_code() -> None:
 def test_days_are_sealed_in_order_and_only_once() -> None:
     write()
     with writing(by=SYSTEM, now=later(days=2)) as writer:
-        writer.entry(Thread.objects.get(), "said", {})
+        writer.add_entry(Thread.objects.get(), "said", {})
     sealed = days.seal_until(date(2026, 3, 5), now=later(days=3))
     assert [day.date.day for day in sealed] == [2, 3, 4]
     assert days.seal_until(date(2026, 3, 5), now=later(days=3)) == []
@@ -157,22 +157,22 @@ def test_days_are_sealed_in_order_and_only_once() -> None:
 
 def test_shredding_without_saying_so_is_found() -> None:
     with writing(by=SYSTEM, now=NOON) as writer:
-        thread = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         row, reference = seal("很私人的话")
-        writer.entry(thread, "said", {"words": reference})
+        writer.add_entry(thread, "said", {"words": reference})
     assert where() == []
     shred(row, now=NOON)
     assert where() == [thread.number]
     with writing(by=SYSTEM, now=NOON) as writer:
-        writer.entry(thread, "redacted", {"sealed": [str(row.uuid)]})
+        writer.add_entry(thread, "redacted", {"sealed": [str(row.uuid)]})
     assert where() == []
 
 
 def test_a_changed_private_word_is_found() -> None:
     with writing(by=SYSTEM, now=NOON) as writer:
-        thread = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         row, reference = seal("原来的话")
-        writer.entry(thread, "said", {"words": reference})
+        writer.add_entry(thread, "said", {"words": reference})
     row.text = "改过的话"
     row.save()
     assert where() == [thread.number]
@@ -180,19 +180,19 @@ def test_a_changed_private_word_is_found() -> None:
 
 def test_nothing_is_half_written() -> None:
     with pytest.raises(ZeroDivisionError), writing(by=SYSTEM, now=NOON) as writer:  # noqa: PT012 - the block is the subject
-        thread = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        writer.entry(thread, "said", {"n": 1 // 0})
+        thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        writer.add_entry(thread, "said", {"n": 1 // 0})
     assert (Thread.objects.count(), Entry.objects.count()) == (0, 0)
     assert numbering.next_number("GH", 2026).startswith("GH-2026-000001")
 
 
 def test_an_inner_action_that_fails_leaves_nothing_of_itself() -> None:
     with writing(by=SYSTEM, now=NOON) as writer:
-        thread = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        writer.entry(thread, "said", {"n": 1})
+        thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        writer.add_entry(thread, "said", {"n": 1})
         with pytest.raises(RuntimeError), writing(by=SYSTEM, now=NOON) as inner:  # noqa: PT012 - the same
-            inner.entry(thread, "said", {"n": 2})
+            inner.add_entry(thread, "said", {"n": 2})
             raise RuntimeError
-        writer.entry(thread, "said", {"n": 3})
+        writer.add_entry(thread, "said", {"n": 3})
     assert list(Entry.objects.order_by("seq").values_list("payload", flat=True)) == ['{"n":1}', '{"n":3}']
     assert where() == []

@@ -25,11 +25,11 @@ def register() -> None:
     """A dozen lines in two threads, and no locks: as an administrator who took them away first."""
     with writing(by=SYSTEM, now=NOON) as writer:
         rooms = [
-            writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+            writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
             for _room in range(2)
         ]
         for index in range(LINES):
-            writer.entry(rooms[index % 2], "said", {"n": index, "text": "话"})
+            writer.add_entry(rooms[index % 2], "said", {"n": index, "text": "话"})
     appendonly.remove()
 
 
@@ -95,12 +95,12 @@ def test_a_clock_that_jumps_a_day_either_way_breaks_nothing(db: None, jumps: lis
     with transaction.atomic():
         now = NOON
         with writing(by=SYSTEM, now=now) as writer:
-            thread = writer.open(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-            writer.entry(thread, "said", {"n": -1})
+            thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+            writer.add_entry(thread, "said", {"n": -1})
         for number, jump in enumerate(jumps):
             now += timedelta(seconds=jump)
             with writing(by=SYSTEM, now=now) as writer:
-                writer.entry(thread, "said", {"n": number})
+                writer.add_entry(thread, "said", {"n": number})
             days.seal_until(days.local_day(now), now=now)
         order = list(Entry.objects.order_by("seq").values_list("seq", "payload"))
         assert order == [(place + 1, f'{{"n":{place - 1}}}') for place in range(len(jumps) + 1)]

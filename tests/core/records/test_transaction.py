@@ -46,7 +46,7 @@ class TillTransaction(FoldedTransaction[int]):
 
 def lock_till(writer: Writer) -> TillTransaction:
     row = locked_or_404(Thread, kind="till")
-    return TillTransaction(writer, sum(line.payload["amount"] for line in writer.lines(row)), row)
+    return TillTransaction(writer, sum(line.payload["amount"] for line in writer.list_thread_entries(row)), row)
 
 
 def require_keeper(held: TillTransaction) -> None:
@@ -74,7 +74,7 @@ def list_amounts(till: Thread) -> list[int]:
 @pytest.fixture(autouse=True)
 def till() -> Thread:
     with writing(by=KEEPER, now=NOW) as writer:
-        return writer.open(kind="till", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        return writer.open_thread(kind="till", place_code="GH", place_path="BG/GH/", state="open", year=2026)
 
 
 def test_a_replay_gets_the_first_result_and_writes_nothing(till: Thread) -> None:

@@ -37,7 +37,7 @@ def known(db: None) -> Calendar:
     [(2024, 251), (2025, 248), (2026, 248)],  # 366, 365, 365 days less weekends and holidays, plus days made up
 )
 def test_each_notice_gives_the_year_its_working_days(known: Calendar, year: int, worked: int) -> None:
-    assert known.count(date(year, 1, 1), date(year, 12, 31)) == worked
+    assert known.count_working_days(date(year, 1, 1), date(year, 12, 31)) == worked
     assert year in known.years
 
 
@@ -57,7 +57,7 @@ def test_each_notice_gives_the_year_its_working_days(known: Calendar, year: int,
     ],
 )
 def test_single_days_of_the_notices(known: Calendar, text: str, works: object) -> None:
-    assert known.works(date.fromisoformat(text)) is works
+    assert known.is_working_day(date.fromisoformat(text)) is works
 
 
 def test_days_made_up_for_are_weekends_and_free_days_are_named() -> None:
@@ -72,16 +72,16 @@ def test_days_made_up_for_are_weekends_and_free_days_are_named() -> None:
 def test_so_many_working_days_later_is_a_working_day_and_so_many_lie_between(day: date, count: int) -> None:
     entered = {one: works for notice in NOTICES for one, works, _name in notice.days()}
     known = Calendar(entered, frozenset(entered_year.year for entered_year in entered))
-    end = known.after(day, count)
-    assert known.count(day + timedelta(days=1), end) == count
-    assert count == 0 or known.works(end)
+    end = known.add_working_days(day, count)
+    assert known.count_working_days(day + timedelta(days=1), end) == count
+    assert count == 0 or known.is_working_day(end)
     assert end >= day + timedelta(days=count)
 
 
 def test_a_year_nobody_entered_counts_weekends_alone_and_is_named(known: Calendar) -> None:
-    assert known.works(date(2031, 10, 1))
-    assert not known.works(date(2031, 10, 4))
-    assert known.unknown(date(2026, 12, 1), date(2028, 1, 1)) == [2028]
+    assert known.is_working_day(date(2031, 10, 1))
+    assert not known.is_working_day(date(2031, 10, 4))
+    assert known.list_unknown_years(date(2026, 12, 1), date(2028, 1, 1)) == [2028]
 
 
 @pytest.mark.django_db
@@ -89,7 +89,7 @@ def test_of_a_day_entered_twice_the_last_word_holds_and_the_first_is_kept() -> N
     day, now = date(2026, 12, 28), timezone.now()
     for works in (False, True):
         calendar.set_days(year=2026, days=[Entered(day, works, "雪灾")], source="区通知", by=RULES, now=now)
-    assert calendar.fresh().works(day)
+    assert calendar.fresh().is_working_day(day)
     assert CalendarDay.objects.filter(day=day).count() == 2
     assert [row.works for row in calendar.rows_of(2026) if row.day == day] == [True]
 
@@ -136,7 +136,7 @@ def test_the_page_names_the_missing_year_and_takes_a_file_in_the_encoding_of_exc
     file = SimpleUploadedFile("days.csv", f"{year}-01-01,放假,元旦\n".encode("gb18030"))
     done = office.post("/desk/calendar/", {"year": year, "days": "", "source": "通知", "file": file})
     assert done.status_code == 302
-    assert not calendar.fresh().works(date(year, 1, 1))
+    assert not calendar.fresh().is_working_day(date(year, 1, 1))
     kept = office.post("/desk/calendar/", {"year": year, "days": "乱写 1", "source": "通知"})
     assert kept.status_code == 422
     assert "乱写 1" in kept.content.decode()

@@ -23,7 +23,7 @@ def test_grams_are_the_pieces_of_each_text(texts: list[str], sizes: set[int]) ->
 def test_matrix_holds_damped_counts_of_known_grams_only(texts: list[str]) -> None:
     vocabulary = Vocabulary.learn(texts[:2], (1, 2), least=1)
     names = [spelled(gram) for gram in vocabulary.grams.tolist()]
-    matrix = vocabulary.matrix(texts).toarray()
+    matrix = vocabulary.build_count_matrix(texts).toarray()
     assert matrix.shape == (len(texts), len(names))
     for row, text in zip(matrix, texts, strict=True):
         times = np.array([sum(text.startswith(name, i) for i in range(len(text))) for name in names])
@@ -37,5 +37,5 @@ def test_rare_grams_are_left_out() -> None:
 
 def test_scaled_rows_have_length_one_and_empty_rows_stay_empty() -> None:
     vocabulary = Vocabulary.learn(["路灯坏了", "灯"], (1,), least=1)
-    rows = scaled(vocabulary.matrix(["路灯灯", "无"]), np.arange(1, 5, dtype=np.float32))
+    rows = scaled(vocabulary.build_count_matrix(["路灯灯", "无"]), np.arange(1, 5, dtype=np.float32))
     assert np.allclose(np.linalg.norm(rows.toarray(), axis=1), [1, 0])

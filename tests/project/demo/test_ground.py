@@ -66,7 +66,7 @@ def test_the_same_seed_draws_the_same_town() -> None:
 
 
 def test_coordinates_are_whole_and_the_outline_is_closed() -> None:
-    area: Area = layout.draw(1).area("GH")
+    area: Area = layout.draw(1).get_community_layout("GH")
     ring = json.loads(neighbourhood.polygon(area.outline))["coordinates"][0]
     assert ring[0] == ring[-1]
     assert [round(value * 10**7) for value in ring[0]] == [

@@ -30,7 +30,7 @@ LAMP_EN = "Building 7: dark lamp and broken handrail between floors 2 and 3"
 def test_every_whole_month_of_the_trend_has_matters(demo: build.Built, place: str) -> None:
     office = Viewer(grants=(Grant("office.see", "BG/"),))
     found = count_overview(office, place=place, span=12, now=timezone.now())
-    assert min(found.list_months("opened")[:-1]) >= (1 if place else 8)
+    assert min(found.list_monthly_counts("opened")[:-1]) >= (1 if place else 8)
     assert found.get_solved_rate().enough
     assert found.buildings
 

@@ -16,7 +16,7 @@ OPEN = ("", "none")
 def draft_of(data, kind="assets", **given):
     sheet, fields = read(data if isinstance(data, bytes) else data.encode()), KINDS[kind].fields
     draft = Draft(sheet, fields, guess(fields, sheet.head), by=SYSTEM, given=given)
-    draft.run(COMMON_STEPS)
+    draft.run_steps(COMMON_STEPS)
     return draft
 
 

@@ -38,13 +38,13 @@ def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: Kind, printed: str, 
     ],
 )
 def test_a_word_for_nothing_is_an_empty_cell_where_it_can_mean_nothing_else(field: Field, text: str, kept: str) -> None:
-    assert field.cell(Cell(text)).text == kept
+    assert field.normalize_cell(Cell(text)).text == kept
 
 
 def test_a_number_that_a_program_wrote_with_a_point_is_whole() -> None:
     building = next(one for one in PEOPLE if one.code == "building")
-    assert [building.cell(Cell(text)).text for text in ("88.0", "3.10", "88")] == ["88", "3.10", "88"]
-    assert YEAR.cell(Cell("1944.0")).text == "1944.0"  # read by its own rule
+    assert [building.normalize_cell(Cell(text)).text for text in ("88.0", "3.10", "88")] == ["88", "3.10", "88"]
+    assert YEAR.normalize_cell(Cell("1944.0")).text == "1944.0"  # read by its own rule
 
 
 @pytest.mark.parametrize(

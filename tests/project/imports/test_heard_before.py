@@ -33,7 +33,7 @@ def bring(text: str, place: Place, *, size: int = 0) -> Plan:
     sheet, whole = read(text.encode()), Plan()
     mapped = guess(VOICES, sheet.head)
     for start in range(0, len(sheet.lines), size or len(sheet.lines)):
-        part = sheet.part(start, start + (size or len(sheet.lines)))
+        part = sheet.slice_rows(start, start + (size or len(sheet.lines)))
         plan = bring_in(
             KINDS["voices"], part, mapped, by=SYSTEM, now=NOON, community=place, leave_out=True, whole=sheet
         )

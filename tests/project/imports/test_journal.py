@@ -18,7 +18,7 @@ def bring(kind, text):
     job = KINDS[kind].make(by=SYSTEM, now=NOW)
     assert not job.check(sheet, guess(KINDS[kind].fields, sheet.head)).problems
     job.write(journal)
-    return list(journal.wrote())
+    return list(journal.list_written_rows())
 
 
 def test_the_journal_knows_what_a_list_made_and_what_it_changed():
@@ -45,8 +45,8 @@ def test_the_first_twenty_changes_are_kept_and_all_are_counted():
     plan = Plan()
     for line in range(2, 32):
         row = Row({}, line)
-        row.change("王桂芳", "电话", None, "13800001234")
-        row.change("王桂芳", "出生年份", 1944, 1944)
-        plan.alter(row.changes)
+        row.note_change("王桂芳", "电话", None, "13800001234")
+        row.note_change("王桂芳", "出生年份", 1944, 1944)
+        plan.add_changes(row.changes)
     assert (len(plan.changes), plan.altered) == (FIRST_CHANGES, 30)
     assert (plan.changes[0].line, plan.changes[0].old, plan.changes[0].new) == (2, "", "13800001234")

@@ -331,7 +331,7 @@ def test_the_atlas_finds_what_the_database_finds(town, text):
         town.at(written)
     atlas = Atlas()
     try:
-        home = atlas.home(atlas.called("GH"), text, "door")
+        home = atlas.resolve_address(atlas.find_place_by_name("GH"), text, "door")
     except Wrong:
         home = None
     found = queries.by_address("BG/GH/", text)

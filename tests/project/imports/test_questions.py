@@ -32,7 +32,7 @@ def ask_which(draft):
     if answer == "first":
         draft.leave_out([second])
     elif answer == "back":
-        draft.send_back(second, "name", "说了退回。")
+        draft.reject_row(second, "name", "说了退回。")
     elif answer == "born":
         draft.set_text(second, "birth_year", "1950")
 

@@ -101,7 +101,7 @@ def as_csv(rows, encoding="utf-8"):
 def read_list(kind, data, place, choose=None, memory=None):
     """The sheet, its draft and its plan; `choose` answers the questions that it gives an answer for."""
     sheet, answers = returned.without_reasons(read(data)), {}
-    columns = (memory or Memory()).with_returned(sheet).choose_columns(KINDS[kind].fields, sheet.head)
+    columns = (memory or Memory()).with_returned_columns(sheet).choose_columns(KINDS[kind].fields, sheet.head)
     while True:
         draft = ask_questions(KINDS[kind], sheet, columns, by=SYSTEM, community=place, given=answers)
         new = [one.question for key, one in draft.asked.items() if key not in answers] if choose else []

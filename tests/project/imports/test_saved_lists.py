@@ -129,7 +129,7 @@ def test_a_masked_telephone_of_somebody_new_is_named(town: Street) -> None:
         (told,) = people.remarks(sheet, mapped)
     assert "line 2" in told
     assert "no phone number yet" in told
-    assert people.remarks(sheet.part(1, 1), mapped) == []
+    assert people.remarks(sheet.slice_rows(1, 1), mapped) == []
     upload = io.BytesIO("姓名,社区,电话\n赵小兰,GH,139****0001\n".encode())
     upload.name = "名单.csv"
     page = client("secretary", town.gh).post("/desk/import/people/", {"file": upload}, follow=True)

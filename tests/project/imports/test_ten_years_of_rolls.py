@@ -157,7 +157,7 @@ class Town:
         text = "\n".join([",".join(columns), *(",".join(row[name] for name in columns) for row in rows), ""])
         sheet = read(text.encode())
         job = PeopleImport(by=SYSTEM, now=self.now, community=self.place(community))
-        answers, meant = list[Answer](), Residents.meant
+        answers, meant = list[Answer](), Residents.match_row
 
         def heard(residents: Residents, said: Said, *, gone: bool) -> Answer:
             answers.append(meant(residents, said, gone=gone))

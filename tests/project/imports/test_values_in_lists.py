@@ -51,10 +51,10 @@ def test_a_house_with_a_sub_number_is_not_its_neighbour() -> None:
 def test_a_committee_stands_for_its_place() -> None:
     town, atlas = build(), Atlas(doors=False)
     for name in ("银杏村委会", "银杏村民委员会", "银杏村村委会", "银杏村委"):
-        assert atlas.community(name, "community") == town.yx
+        assert atlas.get_community(name, "community") == town.yx
     for name in ("桂花新村社区居委会", "桂花新村居民委员会", "桂花新村社区党群服务中心"):
-        assert atlas.called(name) == town.gh
-    assert [atlas.called(name) for name in ("村委会", "荷花村委会")] == [None, None]
+        assert atlas.find_place_by_name(name) == town.gh
+    assert [atlas.find_place_by_name(name) for name in ("村委会", "荷花村委会")] == [None, None]
 
 
 def test_a_small_hour_is_asked_about_unless_the_list_has_a_24_hour_clock() -> None:

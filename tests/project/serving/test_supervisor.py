@@ -22,10 +22,10 @@ def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() ->
     child = Child([sys.executable, "-c", "raise SystemExit(3)"])
     now, pauses = 1000.0, []
     for _ in range(7):
-        child.look(now)
+        child.poll_or_start(now)
         assert child.process is not None
         child.process.wait(30)
-        child.look(now)
+        child.poll_or_start(now)
         assert child.process is None
         child.look(now + child.pause - 0.01)
         assert child.process is None, "not before its pause is over"
@@ -36,10 +36,10 @@ def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() ->
 
 def test_a_child_that_was_well_for_long_starts_again_at_once() -> None:
     child = Child([sys.executable, "-c", ""], pause=30)
-    child.look(0)
+    child.poll_or_start(0)
     assert child.process is not None
     child.process.wait(30)
-    child.look(supervisor.WELL + 1)
+    child.poll_or_start(supervisor.WELL + 1)
     assert child.pause == 1
 
 

@@ -31,15 +31,17 @@ def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
 
 def test_a_jump_that_lasts_a_day_is_believed() -> None:
     now, watch = timezone.now(), ClockWatch()
-    assert watch.trusts(now, uptime=0)
-    later = [watch.trusts(now + MONTH + timedelta(hours=hours), uptime=3600 * hours) for hours in (1, 23, 24, 25)]
+    assert watch.is_clock_trusted(now, uptime=0)
+    later = [
+        watch.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours) for hours in (1, 23, 24, 25)
+    ]
     assert later == [False, False, True, True]
 
 
 def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:
     written, watch = settle().photo.thread.opened_at, ClockWatch()
-    assert watch.trusts(written - 100 * MONTH, uptime=0)
-    assert watch.trusts(written + timedelta(hours=12), uptime=60)
+    assert watch.is_clock_trusted(written - 100 * MONTH, uptime=0)
+    assert watch.is_clock_trusted(written + timedelta(hours=12), uptime=60)
 
 
 def test_a_night_done_under_the_wrong_clock_is_done_again_on_its_day() -> None:

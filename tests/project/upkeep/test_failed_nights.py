@@ -54,7 +54,7 @@ def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypa
     sender, counts = alerts.Alerts(), []
     for hours in (1, 7, 8, 9, 31):
         for _minute in range(alerts.EVERY):
-            sender.look(NIGHT + timedelta(hours=hours))
+            sender.send_due_alerts(NIGHT + timedelta(hours=hours))
         counts.append([one.send.call_count for one in gateways.values()])
     assert counts == [[0, 0], [1, 1], [1, 2], [1, 2], [2, 3]]
     sent = gateways["sms"].send.call_args.kwargs

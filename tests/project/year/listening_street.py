@@ -203,7 +203,7 @@ class ListeningStreet(Street):
 
     def live_a_day(self) -> None:
         """Nothing is changed and nobody rings on a day off. Gateways send in the morning and in the evening."""
-        works = calendar.calendar().works(self.day())
+        works = calendar.calendar().is_working_day(self.day())
         self.clear = works and (self.day().weekday() == FRIDAY or self.chance(0.2))
         self._run_clock(8, 30)
         if works:

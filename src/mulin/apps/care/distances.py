@@ -41,7 +41,7 @@ def _current_pairs(span: Span) -> QuerySet[Pair]:
 def _pairs(span: Span) -> list[tuple[int, str, int, bool]]:
     """Return each pair's resident, place path, walking time and whether that is estimated, at a period's end."""
     columns = ("person", "person__place_path", "walk", "walk_guessed")
-    return span.once("pairs", lambda: list(_current_pairs(span).values_list(*columns)))
+    return span.memoize("pairs", lambda: list(_current_pairs(span).values_list(*columns)))
 
 
 def _assessed(at: datetime) -> QuerySet[Assessment]:
@@ -123,7 +123,7 @@ def _list_asking_doors(span: Span) -> dict[str, bool]:
 
 def _count_asking(span: Span, named: tuple[str, ...]) -> Counter[Case]:
     """Count households by whether they were answered in time; one under `named` that never asked has no result."""
-    kept = span.once("asking", lambda: _list_asking_doors(span))
+    kept = span.memoize("asking", lambda: _list_asking_doors(span))
     found = Counter(Case(path, int(good)) for path, good in kept.items())
     for house, some in doors(span).items():
         others = [door for door in some if door not in kept]
@@ -144,7 +144,7 @@ def _asks(span: Span) -> Counter[Case]:
 
 
 def _helpers(span: Span) -> Iterable[int]:
-    rows = Visit.objects.filter(**span.during("ended_at"), state=Visit.State.CONFIRMED)
+    rows = Visit.objects.filter(**span.build_range_lookups("ended_at"), state=Visit.State.CONFIRMED)
     return rows.values_list("pair__helper__person", flat=True).distinct()
 
 

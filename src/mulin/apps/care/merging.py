@@ -53,7 +53,7 @@ def _one_assessment(work: Merging) -> None:
     stands = Assessment.objects.filter(person__in=(work.kept, work.other), ended_at=None)
     latest = stands.order_by("-assessed_on", "-pk").first()
     if latest is not None:
-        work.change(stands.exclude(pk=latest.pk), ended_at=work.now)
+        work.update_rows(stands.exclude(pk=latest.pk), ended_at=work.now)
 
 
 def _one_helper(work: Merging, own: Helper, theirs: Helper) -> None:
@@ -63,13 +63,13 @@ def _one_helper(work: Merging, own: Helper, theirs: Helper) -> None:
     need(load <= MOST, _("两份登记加起来结对了 %(n)s 户，一个人最多三户。请先结束几对，再并。") % {"n": load})
     hers = Helper.objects.filter(pk=own.pk)
     if own.left_at is not None and theirs.left_at is None:
-        work.change(hers, left_at=None, **{name: getattr(theirs, name) for name in HELPING})
+        work.update_rows(hers, left_at=None, **{name: getattr(theirs, name) for name in HELPING})
     if load > Helper.objects.get(pk=own.pk).capacity:
-        work.change(hers, capacity=load)
+        work.update_rows(hers, capacity=load)
     _end_doubles(work, Pair.objects.filter(helper__in=(own, theirs)), "person")
-    work.change(Pair.objects.filter(helper=theirs), helper=own)
-    work.change(Ban.objects.filter(helper=theirs), helper=own)
-    work.change(Helper.objects.filter(pk=theirs.pk, left_at=None), left_at=work.now)
+    work.update_rows(Pair.objects.filter(helper=theirs), helper=own)
+    work.update_rows(Ban.objects.filter(helper=theirs), helper=own)
+    work.update_rows(Helper.objects.filter(pk=theirs.pk, left_at=None), left_at=work.now)
 
 
 def _one_pair(work: Merging) -> None:
@@ -82,9 +82,9 @@ def _end_doubles(work: Merging, pairs: QuerySet[Pair], side: str) -> None:
     for pair in pairs.filter(state__in=OPEN).order_by("state", "made_at", "pk"):  # active before proposed
         first = goes_on.setdefault(getattr(pair, f"{side}_id"), pair)
         if first is not pair:
-            work.change(pair.visits.filter(state__in=["planned", "begun"]), pair=first)
+            work.update_rows(pair.visits.filter(state__in=["planned", "begun"]), pair=first)
             double = Pair.objects.filter(pk=pair.pk)
-            work.change(double, state=Pair.State.ENDED, end=Pair.End.REPLACED, ended_at=work.now)
+            work.update_rows(double, state=Pair.State.ENDED, end=Pair.End.REPLACED, ended_at=work.now)
 
 
 def _figures(person: Person) -> Iterator[Figure]:

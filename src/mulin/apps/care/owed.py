@@ -76,18 +76,20 @@ def _alone_since() -> Greatest:
 
 
 def _lapsing(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
-    rows = Assessment.objects.filter(viewer.scope(VERB, HOME["place"]), ended_at=None, person__left_on=None)
+    rows = Assessment.objects.filter(
+        viewer.build_scope_filter(VERB, HOME["place"]), ended_at=None, person__left_on=None
+    )
     return rows.filter(expires_on__lte=local_day(now) + NOTICE)
 
 
 def _paused(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
-    here = viewer.scope(VERB, HOME["place"])
+    here = viewer.build_scope_filter(VERB, HOME["place"])
     return due.paused().filter(here, person__left_on=None, paused_until__lte=local_day(now))
 
 
 def _untrained(viewer: Viewer, now: datetime) -> QuerySet[Helper]:
     helping = Exists(Pair.objects.filter(helper=OuterRef("pk"), state=Pair.State.ACTIVE))
-    rows = Helper.objects.filter(viewer.scope(VERB, HOME["place"]), helping)
+    rows = Helper.objects.filter(viewer.build_scope_filter(VERB, HOME["place"]), helping)
     return rows.filter(trained_until__lte=local_day(now) + NOTICE)
 
 

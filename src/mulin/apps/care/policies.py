@@ -30,7 +30,7 @@ class _Policy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         own = self.own(viewer) if viewer.person else _none()
-        return rows.filter(own | viewer.scope(VERB, self.path))
+        return rows.filter(own | viewer.build_scope_filter(VERB, self.path))
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading whatever `visible` returns; anything else needs the permission at the row's place."""
@@ -83,7 +83,7 @@ class VisitPolicy(_Policy):
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter visits for a viewer; the purpose `confirm` gives those that await confirmation."""
         if purpose == "confirm":
-            return rows.filter(viewer.scope(CONFIRM, self.path), state=Visit.State.ENDED)
+            return rows.filter(viewer.build_scope_filter(CONFIRM, self.path), state=Visit.State.ENDED)
         return super().visible(rows, viewer, purpose)
 
     def own(self, viewer: Viewer) -> Q:
@@ -105,7 +105,7 @@ class RunPolicy:
     """Access to pairing runs: care workers whose scope covers the run's whole place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        return rows.filter(viewer.scope(VERB))
+        return rows.filter(viewer.build_scope_filter(VERB))
 
     def may(self, viewer: Viewer, verb: str, row: Run) -> bool:
         """Check a permission at the run's place; reading needs the care permission."""
@@ -132,7 +132,7 @@ class EmergencyPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         opened = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _none()
-        return rows.filter(opened | viewer.scope(TRUST, "person__place_path"))
+        return rows.filter(opened | viewer.build_scope_filter(TRUST, "person__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Emergency) -> bool:  # noqa: ARG002
         """Allow acting on an emergency access only to the trusted reviewers of the resident's place."""

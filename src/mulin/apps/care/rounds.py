@@ -85,7 +85,7 @@ def _settle_stops(work: merging.Merging) -> None:
     """Copy a settled outcome to the kept record where both merged records are in the same round."""
     for stop in Stop.objects.filter(person=work.other, outcome__in=SETTLED).order_by("pk"):
         hers = Stop.objects.filter(person=work.kept, round=stop.round_id).exclude(outcome__in=SETTLED)
-        work.change(hers, outcome=stop.outcome, noted_at=stop.noted_at, noted_by=stop.noted_by)
+        work.update_rows(hers, outcome=stop.outcome, noted_at=stop.noted_at, noted_by=stop.noted_by)
 
 
 def _select_old_rounds(now: datetime, days: int) -> QuerySet[Round]:

@@ -45,7 +45,7 @@ def home_table(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[object, ...]
                 _words(stands.needs, NEEDS), stands.get_risk_display(), RHYTHMS.get(stands.every, stands.every),
                 _words(stands.tips, TIPS), _words(stands.slots, SLOTS), stands.expires_on, "是",
             )  # fmt: skip
-        yield *where.of(person), *needs, *_helped(about)
+        yield *where.get_cells(person), *needs, *_helped(about)
 
 
 def helper_table(rows: QuerySet[Helper]) -> Iterator[tuple[object, ...]]:
@@ -55,7 +55,7 @@ def helper_table(rows: QuerySet[Helper]) -> Iterator[tuple[object, ...]]:
     for row in rows.select_related("person__place"):
         codes = _words(row.skills, NEEDS), _words(row.dialects, DIALECTS), _words(row.slots, SLOTS)
         yield (
-            *where.of(row.person),
+            *where.get_cells(row.person),
             row.get_kind_display(),
             row.capacity,
             *codes,
@@ -71,7 +71,7 @@ def visit_table(rows: QuerySet[Visit]) -> Iterator[tuple[object, ...]]:
     where = Whereabouts()
     for row in rows.iterator(chunk_size=500):
         what = row.pair.helper.person.name, row.get_service_display(), row.starts_at, row.began_at, row.ended_at
-        yield *where.of(row.pair.person), *what, row.get_state_display(), row.get_outcome_display()
+        yield *where.get_cells(row.pair.person), *what, row.get_state_display(), row.get_outcome_display()
 
 
 def contact_table(rows: QuerySet[Contact]) -> Iterator[tuple[object, ...]]:
@@ -86,4 +86,4 @@ def ask_table(rows: QuerySet[Ask]) -> Iterator[tuple[object, ...]]:
     yield *WHO, "请谁联系", "什么时候请的"
     where = Whereabouts()
     for row in rows:
-        yield *where.of(row.person), row.contact.name, row.asked_at
+        yield *where.get_cells(row.person), row.contact.name, row.asked_at

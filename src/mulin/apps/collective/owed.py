@@ -24,16 +24,16 @@ WEEK = timedelta(days=7)
 
 
 def _contracts(viewer: Viewer) -> QuerySet[Contract]:
-    return Contract.objects.filter(viewer.scope(VERB))
+    return Contract.objects.filter(viewer.build_scope_filter(VERB))
 
 
 def _unposted(viewer: Viewer, now: datetime) -> QuerySet[Books]:
-    return Books.objects.filter(viewer.scope(VERB), next_on__lt=local_day(now))
+    return Books.objects.filter(viewer.build_scope_filter(VERB), next_on__lt=local_day(now))
 
 
 def _missing(viewer: Viewer, _now: datetime) -> QuerySet[Books]:
     lacking = Asset.objects.filter(books=OuterRef("pk"), missing_on__isnull=False).order_by("missing_on")
-    rows = Books.objects.filter(viewer.scope(VERB), Exists(lacking))
+    rows = Books.objects.filter(viewer.build_scope_filter(VERB), Exists(lacking))
     return rows.alias(since=Subquery(lacking.values("missing_on")[:1]))
 
 
@@ -47,7 +47,7 @@ def _large(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
     """Return the large money lines that no posted statement covers, with the task key `days:number`."""
     same, day = {"thread__holder_ref": OuterRef("thread__holder_ref")}, OuterRef("day")
     posted = Statement.objects.filter(first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same)
-    rows = Money.objects.filter(viewer.scope(VERB, "thread__place_path"), thread__kind__in=queries.THREADS)
+    rows = Money.objects.filter(viewer.build_scope_filter(VERB, "thread__place_path"), thread__kind__in=queries.THREADS)
     rows = rows.filter(fen__gte=_local("large_fen"), countered_by=None).exclude(kind=OPENING)
     number = Subquery(Books.objects.filter(**same).values("thread__number")[:1])
     task = Concat(Cast(_local("large_days"), TextField()), Value(":"), number, output_field=TextField())

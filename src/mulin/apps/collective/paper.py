@@ -37,7 +37,7 @@ def _sheet(row: Statement | Payout, title: str, blocks: list[typeset.Block], day
 
 def _wall(row: Statement, blocks: list[typeset.Block], day: date, link: str, standing: str) -> typeset.Record:
     said = _("有疑问或者异议，请在贴出后 %(n)s 天内到服务台说，或者扫码，报编号 %(number)s。会给您回执，限期答复。")
-    asking = said % {"n": LocalRule.on(row.posted_on or day).objection_days, "number": row.thread.number}
+    asking = said % {"n": LocalRule.get_in_force(row.posted_on or day).objection_days, "number": row.thread.number}
     blocks = [*blocks, typeset.Framed(asking), typeset.Signing([_("经手人"), _("监督人")])]
     more = {"link": link, "scan": _("扫码核对"), "standing": standing, "proof": f"SHA-256 {row.sha256}"}
     return _sheet(row, row.get_kind_display(), blocks, day, **more)

@@ -25,9 +25,9 @@ class Hers:
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the viewer's own rows and those the viewer keeps the books for or serves at the counter."""
         own = rows.filter(Q(**{f"{self.stake}person__uuid": viewer.person})) if viewer.person else rows.none()
-        found = own | rows.filter(viewer.scope(VERB, f"{self.stake}place_path"))
+        found = own | rows.filter(viewer.build_scope_filter(VERB, f"{self.stake}place_path"))
         if purpose == "counter":
-            found |= rows.filter(viewer.scope("voice.record", f"{self.stake}person__place_path"))
+            found |= rows.filter(viewer.build_scope_filter("voice.record", f"{self.stake}person__place_path"))
         return found
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:

@@ -38,7 +38,7 @@ def _may_correct(row: Contract | Stake | Statement, by: Viewer) -> bool:
 def _follow_statement(row: Statement, _was: Mapping[str, Any], writer: Writer) -> None:
     assert row.posted_on  # noqa: S101  it is the day that was corrected
     need(local_day(row.thread.opened_at) <= row.posted_on, _("张贴的日子不能早于打印，也不能在将来。"))
-    row.objections_on = row.posted_on + timedelta(days=LocalRule.on(row.posted_on).objection_days)
+    row.objections_on = row.posted_on + timedelta(days=LocalRule.get_in_force(row.posted_on).objection_days)
     BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
 
 

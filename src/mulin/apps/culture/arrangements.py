@@ -67,7 +67,7 @@ def _find_room_obstacle(
     if any(is_closed(room, local_day(row.starts_at)) for row in dates):
         text = f"“{activity.title}”：{room.name}停用了。请先别去那里，社区定好地方再通知您。"
         return Obstacle(Cause.ROOM_CLOSED, Wording(text, Short(f"{room.name}停用了，请先别去", title=activity.title)))
-    if any(history.has_lost(room, row.starts_at, row.ends_at, arranged_at=row.changed_at) for row in dates):
+    if any(history.is_now_outside_hours(room, row.starts_at, row.ends_at, arranged_at=row.changed_at) for row in dates):
         return watching.warn_of_hours(activity.title, room.name)
     if room.capacity and room.capacity < listed.placed:
         text = f"“{activity.title}”：{room.name}坐不下所有报了名的人，社区正在想办法。去以前请先打电话问社区。"

@@ -39,7 +39,7 @@ class AssociationPolicy:
 
     def visible(self, rows: QuerySet[Association], viewer: Viewer, purpose: str) -> QuerySet[Association]:
         """Filter associations for a purpose; public lists omit closed ones, whose pages stay readable."""
-        workers = viewer.scope(RUN, "group__place_path")
+        workers = viewer.build_scope_filter(RUN, "group__place_path")
         if purpose == "desk":
             return rows.filter(workers)
         if purpose == KEEP:

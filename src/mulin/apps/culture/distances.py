@@ -22,7 +22,9 @@ WHAT_IS_ON = (Door(_("看最近有什么事"), "calendar", query="place={path}")
 
 
 def _within_reach(span: Span) -> Counter[Case]:
-    held = Occasion.objects.filter(**span.during("starts_at"), cancelled=False, came__gt=0, room__isnull=False)
+    held = Occasion.objects.filter(
+        **span.build_range_lookups("starts_at"), cancelled=False, came__gt=0, room__isnull=False
+    )
     used = set(held.values_list("room__lon_e7", "room__lat_e7", "room__place_path"))
     rooms = np.array(sorted({(lon, lat) for lon, lat, _path in used if lon is not None}), np.int64)
     unsure = tuple(community_path(path) for lon, _lat, path in used if lon is None)  # that room may be next door
@@ -30,7 +32,7 @@ def _within_reach(span: Span) -> Counter[Case]:
     if known:
         reached = np.zeros(len(known.buildings), bool)
         if len(rooms):
-            cost = known.once("culture", lambda: reach.costs(known.net, reach.walkers()["old"]))
+            cost = known.memoize("culture", lambda: reach.costs(known.net, reach.walkers()["old"]))
             found = reach.nearest(cost, {"on": reach.snap(known.net, rooms[:, 0], rooms[:, 1])}, LIMIT_S)
             reached = found.at(known.doors)[1][:, 0] >= 0
         near = {
@@ -44,12 +46,14 @@ def _within_reach(span: Span) -> Counter[Case]:
 
 
 def _came(span: Span) -> Iterable[int | None]:
-    rows = Presence.objects.filter(**span.during("occasion__starts_at"), occasion__cancelled=False)
-    return span.once("came", lambda: set(rows.values_list("person", flat=True)))
+    rows = Presence.objects.filter(**span.build_range_lookups("occasion__starts_at"), occasion__cancelled=False)
+    return span.memoize("came", lambda: set(rows.values_list("person", flat=True)))
 
 
 def _places(span: Span) -> Iterator[Case]:
-    rows = SignUp.objects.filter(**span.during("activity__closes_at"), occasion=None, activity__places__isnull=False)
+    rows = SignUp.objects.filter(
+        **span.build_range_lookups("activity__closes_at"), occasion=None, activity__places__isnull=False
+    )
     rows, state = rows.exclude(person__guest=True), SignUp.State
     no_answer = {state.ENTERED, state.OFFERED, state.PENDING, state.DECLINED, state.DOUBLE}
     for home, there, how, lost in rows.values_list("person__place_path", "activity__place_path", "state", "lost"):

@@ -40,7 +40,7 @@ class LessonPolicy:
 
     def visible(self, rows: QuerySet[Lesson], viewer: Viewer, purpose: str) -> QuerySet[Lesson]:
         """Filter lessons: the viewer's places for `desk`, those and published for `read`, else published."""
-        hers = viewer.scope(WRITE, "place__path")
+        hers = viewer.build_scope_filter(WRITE, "place__path")
         if purpose == "desk" or (purpose == "read" and not hers):  # an empty condition: the verb holds everywhere
             return rows.filter(hers)
         return rows.filter(PUBLIC | hers if purpose == "read" else PUBLIC)

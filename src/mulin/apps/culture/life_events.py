@@ -51,16 +51,16 @@ def _end_sign_ups(work: Departing) -> None:
             activity = held.activity
             offered = activity.sign_ups.filter(state=State.OFFERED).order_by("pk").values_list("pk", flat=True)
             # The offers already open are remembered so that an undo withdraws only the later ones.
-            work.remember([row.pk, row.state, list(offered)])
+            work.add_undo_note([row.pk, row.state, list(offered)])
             SignUp.objects.filter(pk=row.pk).update(state=State.GONE, untold=False)
             if row.occasion:
                 leader = activity.leader or (activity.parent.leader if activity.parent else None)
                 shift = f"“{activity.title}”：{spoken(row.occasion.starts_at)}的一场"
                 text, undone = f"{shift}，有一位帮手来不了，又缺人了。", f"{shift}，那位帮手照旧来。"
-                work.tell([leader] if leader else [], text, undone=undone, subject=str(row.uuid))
+                work.notify_affected([leader] if leader else [], text, undone=undone, subject=str(row.uuid))
             elif row.first:
                 party = activity.sign_ups.filter(code=row.code, state__in=ACTIVE).values("person")
-                work.tell(
+                work.notify_affected(
                     Person.with_guests.filter(pk__in=party).order_by("pk"),
                     f"“{activity.title}”：替您报名的那一位来不了了。您的报名还在，报名号{row.code}。",
                     undone=f"“{activity.title}”：先前通知错了，替您报名的那一位没有退出。",
@@ -93,15 +93,15 @@ def _report_restored(work: Undoing, held: ActivityTransaction, row: SignUp, befo
     said, text = {"title": held.activity.title}, ""
     if row.state == State.GONE:
         work.replaced.add(str(row.uuid))
-        work.say(_("“%(title)s”的报名没有恢复：这期间已经满员或者办过了。") % said)
+        work.add_warning(_("“%(title)s”的报名没有恢复：这期间已经满员或者办过了。") % said)
         text = (
             "因为登记出错，您的报名被取消，现在已经满员了，对不起。" if held.list_upcoming_occasions().exists() else ""
         )
     elif row.state == State.WAITING and row.rank == SignUp.FIRST_IN_LINE and before != State.WAITING:
-        work.say(_("“%(title)s”的名额这期间给了别人。本人排在候补第一位，会通知本人；也可以增加名额。") % said)
+        work.add_warning(_("“%(title)s”的名额这期间给了别人。本人排在候补第一位，会通知本人；也可以增加名额。") % said)
         text = "因为登记出错，您的名额给了别人，对不起。您排在候补第一位，一有空位就通知您。"
     elif before == State.ENTERED and row.state != State.ENTERED and not row.slips and row.state != State.IN:
-        work.say(_("“%(title)s”这期间截止了报名，本人没能参加抽签，排在候补里；会通知本人。") % said)
+        work.add_warning(_("“%(title)s”这期间截止了报名，本人没能参加抽签，排在候补里；会通知本人。") % said)
         text = "因为登记出错，您没能参加抽签，对不起。您排在候补里，有人退出会通知您。"
     elif before == State.ENTERED and row.state in (State.IN, State.WAITING):
         text = "您有名额了。" if row.state == State.IN else "这次没有抽中。有人退出会通知您。"
@@ -113,10 +113,10 @@ def _report_restored(work: Undoing, held: ActivityTransaction, row: SignUp, befo
 
 def _end_leading(work: Departing) -> None:
     for activity in _find_led(work.now).filter(leader=work.person).select_related("thread").order_by("pk"):
-        work.change(Activity.objects.filter(pk=activity.pk), leader=None)
-        work.remember([activity.pk, work.person.pk])
+        work.update_rows(Activity.objects.filter(pk=activity.pk), leader=None)
+        work.add_undo_note([activity.pk, work.person.pk])
         subject = name_leader_vacancy(activity)
-        work.ask_successor(
+        work.open_vacancy(
             subject,
             f"{activity.title} 老师或带队人",
             place_path=activity.place_path,
@@ -124,7 +124,7 @@ def _end_leading(work: Departing) -> None:
             url_verb=VERB,
         )
         listed = find_coming(work.now).filter(activity=activity).values("person")
-        work.tell(
+        work.notify_affected(
             Person.with_guests.filter(pk__in=listed).order_by("pk"),
             date_notices.word_vacancy(activity.title),
             undone=f"“{activity.title}”：先前通知错了，老师或带队人没有变。",
@@ -138,7 +138,7 @@ def _restore_leading(work: Undoing) -> None:
         if activity.leader and activity.leader_id != leader:
             work.replaced.add(name_leader_vacancy(activity))
             said = _("“%(title)s”已改由%(name)s带，没有恢复。要换回来，请编辑活动。")
-            work.say(said % {"title": activity.title, "name": activity.leader.name})
+            work.add_warning(said % {"title": activity.title, "name": activity.leader.name})
     work.put_back()
 
 
@@ -152,7 +152,7 @@ def keep_one_place(work: Merging) -> None:
     seen = set()
     for row in sorted(both, key=_rank):
         if (row.activity_id, row.occasion_id) in seen:
-            work.change(SignUp.objects.filter(pk=row.pk), state=State.GONE.value, lost=False)
+            work.update_rows(SignUp.objects.filter(pk=row.pk), state=State.GONE.value, lost=False)
             personal.withdraw([places.about(row)], now=work.now)
         seen.add((row.activity_id, row.occasion_id))
 

@@ -38,7 +38,7 @@ ONE = Concat("activity__thread__number", Value("/"), Cast("order", TextField()),
 
 
 def _here(viewer: Viewer) -> Q:
-    return viewer.scope(VERB, "activity__place_path")
+    return viewer.build_scope_filter(VERB, "activity__place_path")
 
 
 def _unrolled(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
@@ -67,7 +67,9 @@ def _list_unchecked(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
     next_day = ExpressionWrapper(F("signed_at") + timedelta(days=1), DateTimeField())
     earliest = Subquery(due.annotate(at=next_day).values("at")[:1])
     drawing = When(stage__in=(Activity.Stage.OPEN, Activity.Stage.CLOSED), then="closes_at")
-    rows = Activity.objects.filter(viewer.scope(VERB), viewer.scope("people.edit"), Exists(due))
+    rows = Activity.objects.filter(
+        viewer.build_scope_filter(VERB), viewer.build_scope_filter("people.edit"), Exists(due)
+    )
     return rows.annotate(check_by=Case(drawing, default=earliest))
 
 
@@ -78,7 +80,9 @@ def _list_unpasted(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
     """
     listed = SignUp.objects.filter(occasion=None, state__in=ACTIVE)
     pasted = SignUp.objects.filter(activity=OuterRef("pk"), occasion=None).exclude(line_key="")
-    rows = Activity.objects.filter(viewer.scope(VERB), ~Exists(pasted), stage=Activity.Stage.OPEN, closes_at__gt=now)
+    rows = Activity.objects.filter(
+        viewer.build_scope_filter(VERB), ~Exists(pasted), stage=Activity.Stage.OPEN, closes_at__gt=now
+    )
     rows = rows.alias(signed=counted(listed, "activity")).filter(signed__lt=F("places") - F("kept"))
     return rows.exclude(thread__state=CANCELLED)
 
@@ -158,7 +162,7 @@ def register() -> None:
             title=_("张贴抽签结果"),
             verb=VERB,
             rows=lambda viewer, _now: Activity.objects.filter(
-                viewer.scope(VERB), stage=Activity.Stage.DRAWN, posted_on=None
+                viewer.build_scope_filter(VERB), stage=Activity.Stage.DRAWN, posted_on=None
             ),
             day="closed_on",
             due=lambda day: day + timedelta(days=1),

@@ -26,7 +26,7 @@ def run(viewer: Viewer, today: date) -> QuerySet[Activity]:
     These are the activities of the viewer's place and groups, and those that the viewer leads while living
     here.
     """
-    hers = viewer.scope(VERB)
+    hers = viewer.build_scope_filter(VERB)
     if viewer.ref == SYSTEM.ref or not hers:  # an empty condition: the verb holds everywhere
         return Activity.objects.all()
     if viewer.person or viewer.groups:
@@ -76,7 +76,7 @@ class NamesPolicy:
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         """Return the viewer's own rows, those of residents she works for, and those of activities she runs."""
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        residents = Q(person__isnull=False) & viewer.scope(VERB, "person__place_path")
+        residents = Q(person__isnull=False) & viewer.build_scope_filter(VERB, "person__place_path")
         return rows.filter(own | residents | Q((self.lookup, run(viewer, timezone.localdate()))))
 
     def may(self, viewer: Viewer, verb: str, row: SignUp | Presence) -> bool:  # noqa: ARG002

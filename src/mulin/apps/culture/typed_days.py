@@ -27,7 +27,11 @@ DAYS = {"association_filed": ("on", _("备案日期")), "association_registered"
 
 def _follow(row: Association, _was: Mapping[str, Any], writer: Writer) -> None:
     need(not runs(writer.by, row.group, local_day(writer.now)), _("您在这个社团里任职，请别的同事来办。"))
-    days = {line.verb: date.fromisoformat(line.payload["on"]) for line in writer.lines(row.thread) if line.verb in DAYS}
+    days = {
+        line.verb: date.fromisoformat(line.payload["on"])
+        for line in writer.list_thread_entries(row.thread)
+        if line.verb in DAYS
+    }
     row.filed_on, row.registered_on = (days.get(verb) for verb in DAYS)
     need(not (row.filed_on and row.registered_on and row.registered_on < row.filed_on), _("登记的日子不能比备案早。"))
     row.save(update_fields=["filed_on", "registered_on"])

@@ -42,7 +42,7 @@ def _kept(model: type[Any], *conditions: Q | Exists) -> Callable[[Viewer, dateti
     """Return a task query for the rows that meet the conditions in places where the viewer runs meetings."""
 
     def rows(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
-        return gate.visible(model.objects.filter(viewer.scope(KEEP), *conditions), viewer, "list")
+        return gate.visible(model.objects.filter(viewer.build_scope_filter(KEEP), *conditions), viewer, "list")
 
     return rows
 
@@ -82,7 +82,9 @@ def _announced(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
 
 
 def _hanging(viewer: Viewer, now: datetime) -> QuerySet[Resolution]:
-    rows = Resolution.objects.filter(viewer.scope(RECORD), state=Stands.POSTED, posted_until__gte=local_day(now))
+    rows = Resolution.objects.filter(
+        viewer.build_scope_filter(RECORD), state=Stands.POSTED, posted_until__gte=local_day(now)
+    )
     return gate.visible(rows, viewer, "list")
 
 

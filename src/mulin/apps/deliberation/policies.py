@@ -27,7 +27,9 @@ class DutyPolicy:
         """Return all duties or, for the purpose `report`, those that the viewer may report on."""
         if purpose != "report" or viewer.can("meeting.call", ""):
             return rows
-        return rows.filter(Q(owner__uuid__in=viewer.groups) | viewer.scope("meeting.call", "resolution__place_path"))
+        return rows.filter(
+            Q(owner__uuid__in=viewer.groups) | viewer.build_scope_filter("meeting.call", "resolution__place_path")
+        )
 
     def may(self, viewer: Viewer, verb: str, row: Duty) -> bool:
         """Allow anybody to read a duty; any other action needs the right to report on it."""
@@ -41,7 +43,7 @@ class ObjectionPolicy:
         """Return the viewer's own objections and those where the viewer runs meetings or records voices."""
         found = rows.filter(person__uuid=viewer.person) if viewer.person else rows.none()
         for verb in ("meeting.call", "voice.record"):
-            found |= rows.filter(viewer.scope(verb, "resolution__place_path"))
+            found |= rows.filter(viewer.build_scope_filter(verb, "resolution__place_path"))
         return found
 
     def may(self, viewer: Viewer, verb: str, row: ResolutionObjection) -> bool:

@@ -42,7 +42,9 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
         if is_closed(room, day):
             text = f"{title}：{room.name}停用了。请先别去，社区定好地方再通知您。"
             obstacle = Obstacle(Cause.ROOM_CLOSED, Wording(text, Short(f"{room.name}停用了，请先别去", title=title)))
-        elif history.has_lost(room, row.starts_at, row.starts_at + OPENING, arranged_at=row.thread.opened_at):
+        elif history.is_now_outside_hours(
+            room, row.starts_at, row.starts_at + OPENING, arranged_at=row.thread.opened_at
+        ):
             obstacle = watching.warn_of_hours(title, room.name)
         yield Arrangement(
             key=f"{number}/{room.uuid}",

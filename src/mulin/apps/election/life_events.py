@@ -21,7 +21,7 @@ def name_vacancy(row: Candidate | Seat) -> str:
 def _ask_committee(work: Departing) -> None:
     def ask(row: Candidate | Seat, election: Election, what: str, url: str) -> None:
         title = f"{election.group.name}换届选举 {what}"
-        work.ask_successor(name_vacancy(row), title, place_path=election.place.path, url=url, url_verb=VERB)
+        work.open_vacancy(name_vacancy(row), title, place_path=election.place.path, url=url, url_verb=VERB)
 
     standing = Candidate.objects.filter(person=work.person, withdrawn=False, office=None, election__phase__in=RUNNING)
     for row in standing.order_by("pk"):
@@ -31,7 +31,7 @@ def _ask_committee(work: Departing) -> None:
         election = seat.table.election
         ask(seat, election, "计票人员", reverse("election:tables", args=[election.thread.number]))
     entrusted = Voter.objects.filter(holder__person=work.person, election__phase__in=RUNNING).select_related("person")
-    work.tell(
+    work.notify_affected(
         [voter.person for voter in entrusted.order_by("pk") if voter.person],
         "您委托投票的人不能替您投了。请自己来投，或者另请一位。",
         undone="先前通知错了：您的委托投票照旧有效。",

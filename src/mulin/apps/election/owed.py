@@ -29,7 +29,7 @@ def _without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
     hers = staff.filter(Q(resident=OuterRef("person")) | Q(resident=None, display_name=OuterRef("name")))
     new = Q(office__starts_on__gte=today - LOGINS_LISTED, office__ends_on__gte=today)
-    return Candidate.objects.filter(viewer.scope(MANAGE, "election__place__path"), new, ~Exists(hers))
+    return Candidate.objects.filter(viewer.build_scope_filter(MANAGE, "election__place__path"), new, ~Exists(hers))
 
 
 def register() -> None:

@@ -47,7 +47,7 @@ def oversees(viewer: Viewer, row: Election) -> bool:
 
 def _runs(viewer: Viewer) -> Q:
     aside = concerned(viewer.name, viewer.person).values("election")
-    return viewer.scope(VERB, "place__path") & (Q(phase=Election.Phase.DONE) | ~Q(pk__in=aside))
+    return viewer.build_scope_filter(VERB, "place__path") & (Q(phase=Election.Phase.DONE) | ~Q(pk__in=aside))
 
 
 class Policy:

@@ -78,10 +78,10 @@ def _list_days(row: Election) -> Iterator[TypedDay]:
 
 
 def _follow(row: Election, _was: Mapping[str, Any], writer: Writer) -> None:
-    lines = writer.lines(row.thread)
+    lines = writer.list_thread_entries(row.thread)
     _save_custody(row, lines)
     Election.objects.filter(pk=row.pk).update(**(fresh := columns(fold.fold(lines))))
-    writer.face(row.thread, state=fresh["phase"])
+    writer.update_thread(row.thread, state=fresh["phase"])
     for order, line in enumerate((line for line in lines if line.verb in OBJECTIONS), 1):
         row.objections.filter(order=order).update(on=line.payload["on"])
 

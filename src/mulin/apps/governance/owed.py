@@ -31,7 +31,7 @@ TITLES = {"assembly": _("召开村民会议"), "delegates": _("召开代表会�
 def _demanded(viewer: Viewer, _now: datetime) -> QuerySet[Demand]:
     meetings = queries.demanded_meetings(OuterRef("thread__number"), OuterRef("body"))
     called = Exists(meetings.exclude(state__in=["wanted", "inquorate"]))
-    return Demand.objects.filter(viewer.scope(VERB, "place__path"), ~called, state=Demand.State.REACHED)
+    return Demand.objects.filter(viewer.build_scope_filter(VERB, "place__path"), ~called, state=Demand.State.REACHED)
 
 
 def _regular(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
@@ -62,7 +62,7 @@ def _in_this_period(task: owed.Task, today: date) -> owed.Task | None:
     written, _colon, code = task.key.partition(":")
     if not (months := min((int(one) for one in written.split(",") if one), default=0)):
         return None
-    since = get_switches().find_first_day("governance", task.place)
+    since = get_switches().get_enabled_since("governance", task.place)
     due = rules.next_due(None if task.due == NEVER.date() else task.due, months, today, since=since)
     return replace(task, key=code, due=due) if due <= rules.period_end(today, months) else None
 

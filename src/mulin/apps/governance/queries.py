@@ -48,7 +48,7 @@ def support(demand: Demand, day: date) -> Iterator[rules.Support]:
             ways["households"] = doors
         yield from (rules.Support(way, n, of, share.least(of)) for way, (n, of) in ways.items() if of)
     if (share := procedure.demand_representatives) and (members := representatives(demand.place, day)):
-        signed = sum(any(member.is_same(one.pk, one.name) for one in people) for member in members)
+        signed = sum(any(member.is_same_person(one.pk, one.name) for one in people) for member in members)
         yield rules.Support("representatives", signed, len(members), share.least(len(members)))
 
 
@@ -84,6 +84,6 @@ def regular(places: QuerySet[Place], today: date) -> Iterator[tuple[Place, list[
             procedure = with_local(known[code], own.get((place.pk, code)))
             if procedure.every_months:
                 last = local_day(at) if at else None
-                since = switches.find_first_day("governance", place.path)
+                since = switches.get_enabled_since("governance", place.path)
                 found.append(Regular(procedure, last, rules.next_due(last, procedure.every_months, today, since=since)))
         yield place, found

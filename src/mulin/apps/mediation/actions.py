@@ -70,7 +70,7 @@ class _CaseTransaction(FoldedTransaction[rules.State]):
         case, before = self.case, self.case.phase
         case.phase, case.due_on = self.state.phase, self.state.due_on
         case.save()
-        self.writer.face(case.thread, state=case.phase)
+        self.writer.update_thread(case.thread, state=case.phase)
         self.update_meeting()
         anew = case.phase != before or entry.verb in ("party_added", "mediator_changed")
         if before in ("asking", "talking"):
@@ -141,7 +141,7 @@ def _case_transaction(
 
     def lock(writer: Writer) -> _CaseTransaction:
         case = locked_or_404(Case, "thread", "place", thread__number=number)
-        return _CaseTransaction(writer, rules.fold(writer.lines(case.thread)), case)
+        return _CaseTransaction(writer, rules.fold(writer.list_thread_entries(case.thread)), case)
 
     def authorize(held: _CaseTransaction) -> None:
         if not (by.person and held.case.parties.filter(order=party, person__uuid=by.person).exists()):
@@ -177,7 +177,7 @@ def open_case(
     with writing(by=by, now=now) as writer:
         if (earlier := idempotency.claim(key, now=now)) is not None:
             return gate.get(Case.objects.all(), by, "work", thread__number=earlier)
-        thread = writer.open(
+        thread = writer.open_thread(
             kind="mediation", place_code=place.code, place_path=place.path, state="asking", year=local_day(now).year
         )
         file = _CaseTransaction(writer, rules.State(), Case.objects.create(thread=thread, place=place, meeting=meeting))

@@ -21,7 +21,7 @@ def _warn_other_parties(work: Departing) -> None:
     for case in cases.select_related("meeting").distinct().order_by("pk"):
         assert case.meeting and case.meeting.starts_at  # noqa: S101, PT018 - by the filter
         when = brief_time(case.meeting.starts_at)
-        work.tell(
+        work.notify_affected(
             [party.person for party in case.parties.select_related("person") if party.person],
             f"社区和您约在{when}的会可能开不成。去以前请先打电话问社区。",
             undone="先前说会可能开不成，是通知错了。请以会议的通知为准。",

@@ -17,7 +17,7 @@ from mulin.engines.typeset import Block, Column, Facts, Heading, Paragraph, Reco
 
 def _sheet(file: File, title: str, blocks: list[Block], day: date, standing: str = "") -> Record:
     case = file.case
-    who = Facts([*((_("当事人"), file.label(one)) for one in file.parties), (_("调解员"), case.mediator)])
+    who = Facts([*((_("当事人"), file.format_party_label(one)) for one in file.parties), (_("调解员"), case.mediator)])
     return Record(
         community=case.place.title,
         title=title,
@@ -46,8 +46,8 @@ def consent(file: File, day: date) -> list[Record]:
 def agreement(file: File, day: date) -> list[Record]:
     """Build the mediation agreement, with one copy for each party and one for the committee."""
     blocks = [
-        *_section(_("主要事实和争议"), file.latest(Note.Kind.DISPUTE)),
-        *_section(_("协议内容"), file.latest(Note.Kind.TERMS)),
+        *_section(_("主要事实和争议"), file.get_latest_note(Note.Kind.DISPUTE)),
+        *_section(_("协议内容"), file.get_latest_note(Note.Kind.TERMS)),
         Facts([(_("履行期限"), str(file.state.perform_by))]),
         Paragraph(f"{rules.SIGNING} {rules.COURT}"),
         Signing([*(one.name[:60] for one in file.parties), _("调解员"), _("调解委员会（印章）"), _("日期")]),

@@ -21,7 +21,7 @@ def _worked_by(viewer: Viewer) -> QuerySet[Case]:
     own = Q(name=viewer.name)
     if viewer.person:
         own |= Q(person__uuid=viewer.person) | Q(person__household__people__uuid=viewer.person)
-    return Case.objects.filter(viewer.scope(VERB, "place__path")).exclude(
+    return Case.objects.filter(viewer.build_scope_filter(VERB, "place__path")).exclude(
         pk__in=Party.objects.filter(own).values("case")
     )
 

@@ -31,11 +31,11 @@ class File:
     notes: list[Note]
     lines: list[Line]
 
-    def latest(self, kind: str) -> str:
+    def get_latest_note(self, kind: str) -> str:
         """Return the text of the case's newest note of a kind, or an empty string."""
         return next((one.text.text for one in reversed(self.notes) if one.kind == kind), "")
 
-    def label(self, party: Party) -> str:
+    def format_party_label(self, party: Party) -> str:
         """Return a party's name, with the address only for workers."""
         return str(party) if self.working else party.name
 
@@ -45,7 +45,7 @@ class File:
         groups = {"no": refused, "public": self.state.openly, "private": self.state.agreed}
         for party in self.parties:
             said = next((rules.ANSWERS[code] for code, who in groups.items() if party.order in who), _("还没答复"))
-            yield party, self.label(party), str(said)
+            yield party, self.format_party_label(party), str(said)
 
     def history(self) -> Iterator[tuple[date, str, str]]:
         """Yield the date, description and parties of each step in the case."""

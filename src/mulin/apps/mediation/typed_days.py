@@ -26,7 +26,7 @@ DAYS = {
 
 
 def _follow(case: Case, _was: Mapping[str, Any], writer: Writer) -> None:
-    lines = writer.lines(case.thread)
+    lines = writer.list_thread_entries(case.thread)
     case.due_on = rules.fold(lines).due_on
     case.save(update_fields=["due_on"])
     for fact in (line.payload for line in lines if line.verb == "session_noted"):

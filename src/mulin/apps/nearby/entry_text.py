@@ -67,7 +67,7 @@ TELL: dict[str, Callable[[Fact], tuple[str, str]]] = {
 def tell(line: Line) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry about the map, a facility or a study."""
     fact = line.payload
-    return TELL[line.verb]({**fact, "name": FACILITY_NAMES.title(fact["name"])} if "name" in fact else fact)
+    return TELL[line.verb]({**fact, "name": FACILITY_NAMES.translate_name(fact["name"])} if "name" in fact else fact)
 
 
 def register() -> None:

@@ -63,16 +63,16 @@ def build_preview(row: MapFile) -> Preview:
     streets = []
     for way, flags in enumerate(raw.flags.tolist()):
         course = [metres[at] for at in raw.refs[raw.start[way] : raw.start[way + 1]].tolist()]
-        spots = list(dict.fromkeys(map(frame.spot, course)))
+        spots = list(dict.fromkeys(map(frame.to_drawing_units, course)))
         if len(spots) > 1 and not flags & reach.Way.WALL:
             lines[bool(flags & reach.Way.WATER)].append("M" + "L".join(f"{x} {y}" for x, y in spots))
         if name := raw.names[int(raw.name[way])]:
             streets.append((name, course))
     towns = [(name, project([(lon, lat)])[0]) for name, lon, lat in json.loads(row.settlements)]
-    labels = [(name, frame.spot(at)) for name, at in towns if frame.near(at, 0.9)]
+    labels = [(name, frame.to_drawing_units(at)) for name, at in towns if frame.contains_point(at, 0.9)]
     labels += [(one.text, (one.x, one.y)) for one in names(frame, streets)]
     placed = project(list_known_points())
-    dots = sorted({frame.spot(at) for at in placed if frame.near(at)})
+    dots = sorted({frame.to_drawing_units(at) for at in placed if frame.contains_point(at)})
     parts = [
         format_html(map_svg.STROKE, "#7fb2c9", 3, "none", "round", "".join(lines[True])),
         format_html(map_svg.STROKE, "#9c8f76", 2, "none", "round", "".join(lines[False])),
@@ -85,5 +85,5 @@ def build_preview(row: MapFile) -> Preview:
         width_km=f"{frame.half / 500:.1f}",
         middle=write_points([middle]),
         placed=len(placed),
-        outside=sum(not frame.near(at) for at in placed),
+        outside=sum(not frame.contains_point(at) for at in placed),
     )

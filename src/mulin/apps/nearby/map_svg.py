@@ -90,7 +90,7 @@ def _ways(shown: Frame, found: Sequence[Course]) -> SafeString:
     lines: dict[str, list[str]] = {pen: [] for pen in PEN}
     for course in found:
         closed = course.pen == "water" and course.points[0] == course.points[-1]
-        lines[course.pen].append(_path(map(shown.spot, course.points)) + "z" * closed)
+        lines[course.pen].append(_path(map(shown.to_drawing_units, course.points)) + "z" * closed)
     drawn = ((*PEN[pen], "".join(those)) for pen, those in lines.items() if those)
     return format_html_join("", STROKE, drawn)
 
@@ -99,7 +99,7 @@ def _houses(ground: Ground, shown: Frame, own: int) -> SafeString:
     xy = ground.net.project(ground.doors.lon7, ground.doors.lat7)
     half = max(4, round(HOUSE_M * SIZE / (2 * shown.half)))
     near = np.flatnonzero((np.abs(xy - (shown.x, shown.y)) <= shown.half).all(axis=1))
-    others = [shown.spot(xy[number].tolist()) for number in near.tolist() if number != own]
+    others = [shown.to_drawing_units(xy[number].tolist()) for number in near.tolist() if number != own]
     drawn = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in others)
     return format_html('<path fill="#c9b792" d="{}"/>', drawn)
 
@@ -118,7 +118,7 @@ def _area(ground: Ground, shown: Frame, area: reach.Area) -> SafeString:
         for ring in (shape.exterior, *shape.interiors):
             degrees: NDArray[np.int64] = np.rint(np.array(ring.coords)[:, :2] * 1e7).astype(np.int64)
             points = ground.net.project(degrees[:, 0], degrees[:, 1]).tolist()
-            drawn.append(_path(map(shown.spot, points)) + "z")
+            drawn.append(_path(map(shown.to_drawing_units, points)) + "z")
     return format_html('<path fill="#dcebe4" fill-rule="evenodd" d="{}"/>', "".join(drawn))
 
 
@@ -201,7 +201,7 @@ def base(ground: Ground, shown: Frame, *, own: int = -1, area: reach.Area | None
 
 def picture(ground: Ground, shown: Frame, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
     """Draw a section of the map with the clicked points joined in order."""
-    spots = [shown.spot(spot_of(ground, *point)) for point in points]
+    spots = [shown.to_drawing_units(spot_of(ground, *point)) for point in points]
     line = [format_html(STROKE, WARM, 10, "none", "butt", _path(spots))] if spots else []
     return svg(label, [*base(ground, shown), *line, *map(_pin, spots)])
 
@@ -215,7 +215,7 @@ def circle(
     spots: list[Metres] = ground.net.project(there.lon7, there.lat7).tolist()
     shown = Frame.at_door(home, spots)
     numbered = zip((number for number, _at in places), spots, strict=True)
-    own = shown.spot(home)
+    own = shown.to_drawing_units(home)
     return svg(label, [*base(ground, shown, own=building, area=area), _home(own), _marks(shown, numbered, [own])])
 
 
@@ -227,18 +227,18 @@ def gap(
     there = ground.places.take(np.array(places, np.int64))
     homes: list[Metres] = ground.net.project(doors.lon7, doors.lat7).tolist()
     spots: list[Metres] = ground.net.project(there.lon7, there.lat7).tolist()
-    middle = Frame.along(homes)
+    middle = Frame.around_points(homes)
     near = sorted(spots, key=lambda at: (at[0] - middle.x) ** 2 + (at[1] - middle.y) ** 2)[:2]
-    shown = Frame.along([*homes, *near])
+    shown = Frame.around_points([*homes, *near])
     half = max(7, round(HOUSE_M * SIZE / shown.half))
-    parts = [*base(ground, shown), _crosses(map(shown.spot, homes), half)]
+    parts = [*base(ground, shown), _crosses(map(shown.to_drawing_units, homes), half)]
     if through:
         ends = [
-            shown.spot(spot_of(ground, int(points.lon7[at]), int(points.lat7[at])))
+            shown.to_drawing_units(spot_of(ground, int(points.lon7[at]), int(points.lat7[at])))
             for points, at in ((ground.doors, through.building), (ground.places, through.facility))
         ]
         parts.append(format_html(STROKE, GREEN, 10, "14 10", "butt", _path(ends)))
-    discs = ((x, y) for x, y in map(shown.spot, (at for at in spots if shown.near(at))))
+    discs = ((x, y) for x, y in map(shown.to_drawing_units, (at for at in spots if shown.contains_point(at))))
     pin = f'<circle cx="{{}}" cy="{{}}" r="20" fill="{GREEN}" stroke="#fff" stroke-width="5"/>'
     return svg(label, [*parts, format_html_join("", pin, discs)])
 
@@ -248,28 +248,28 @@ def _of_study(ground: Ground, answer: Mapping[str, Any]) -> tuple[list[Metres], 
     homes: list[Metres] = ground.net.project(ground.doors.lon7, ground.doors.lat7).tolist()
     new = [spot_of(ground, *site["at"]) for site in (*answer["sites"], *answer["others"])]
     known = {name: [homes[ground.number[path]] for path in answer[name] if path in ground.number] for name in HOUSES}
-    return new, known, Frame.along([*new, *known["still"], *known["gained"]])
+    return new, known, Frame.around_points([*new, *known["still"], *known["gained"]])
 
 
 def corners(ground: Ground, answer: Mapping[str, Any]) -> str:
     """Return the coordinates of two opposite corners of a study's map, for converting pixels to points."""
     shown = _of_study(ground, answer)[2]
-    return write_points([point_of(ground, shown.metres(spot)) for spot in ((0, 0), (SIZE, SIZE))])
+    return write_points([point_of(ground, shown.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))])
 
 
 def sites(ground: Ground, answer: Mapping[str, Any], there: Sequence[int], *, label: str) -> SafeString:
     """Draw a study's map: newly served and unserved houses, existing facilities and numbered sites."""
     new, known, shown = _of_study(ground, answer)
     half = max(5, round(HOUSE_M * SIZE / shown.half))
-    gained = map(shown.spot, known["gained"])
+    gained = map(shown.to_drawing_units, known["gained"])
     squares = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in gained)
     parts = [*base(ground, shown), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
-    parts.append(_crosses(map(shown.spot, known["still"]), half))
+    parts.append(_crosses(map(shown.to_drawing_units, known["still"]), half))
     old: list[Metres] = ground.net.project(ground.places.lon7, ground.places.lat7).tolist()
-    discs = [shown.spot(old[at]) for at in there if shown.near(old[at])]
+    discs = [shown.to_drawing_units(old[at]) for at in there if shown.contains_point(old[at])]
     pin = f'<circle cx="{{}}" cy="{{}}" r="13" fill="#fff" stroke="{INK}" stroke-width="7"/>'
     drawn = [*new, *known["still"], *known["gained"]]
-    top = max(0, min(y for _x, y in map(shown.spot, drawn)) - 2 * RADIUS)
+    top = max(0, min(y for _x, y in map(shown.to_drawing_units, drawn)) - 2 * RADIUS)
     marked = _marks(shown, enumerate(new, 1), discs, len(answer["sites"]))
     return svg(label, [*parts, format_html_join("", pin, discs), marked], top)
 
@@ -278,7 +278,7 @@ def route(ground: Ground, building: int, points: Sequence[tuple[int, int]], *, l
     """Draw the walking route from a building to a facility."""
     degrees = np.array(points, np.int64)
     line: list[Metres] = ground.net.project(degrees[:, 0], degrees[:, 1]).tolist()
-    shown = Frame.along(line)
-    spots = [shown.spot(at) for at in line]
+    shown = Frame.around_points(line)
+    spots = [shown.to_drawing_units(at) for at in line]
     drawn = format_html(STROKE, GREEN, 12, "none", "round", _path(spots))
     return svg(label, [*base(ground, shown, own=building), drawn, _home(spots[0]), _pin(spots[-1])])

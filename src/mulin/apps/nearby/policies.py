@@ -18,7 +18,7 @@ class StudyPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the studies of the viewer's places, plus the published ones unless the purpose is `desk`."""
-        asking = viewer.scope(VERB)
+        asking = viewer.build_scope_filter(VERB)
         return rows.filter(asking if purpose == "desk" else asking | Q(thread__public=True))
 
     def may(self, viewer: Viewer, verb: str, row: Study) -> bool:

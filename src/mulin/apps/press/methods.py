@@ -36,7 +36,7 @@ class MethodPolicy:
 
     def visible(self, rows: QuerySet[Method], viewer: Viewer, purpose: str) -> QuerySet[Method]:
         """Return the viewer's own methods for `desk`, also published ones for `read`, else only published."""
-        writing, shown = viewer.scope(WRITE), Q(state=SHOWN)
+        writing, shown = viewer.build_scope_filter(WRITE), Q(state=SHOWN)
         return rows.filter({"desk": writing, "read": writing | shown}.get(purpose, shown))
 
     def may(self, viewer: Viewer, verb: str, row: Method) -> bool:

@@ -24,7 +24,7 @@ AHEAD = timedelta(days=30)  # how long before its last day a renewal is listed
 
 
 def _to_review(viewer: Viewer, state: str) -> QuerySet[Article]:
-    rows = gate.visible(Article.objects.filter(viewer.scope(PUBLISH), state=state), viewer, "desk")
+    rows = gate.visible(Article.objects.filter(viewer.build_scope_filter(PUBLISH), state=state), viewer, "desk")
     return rows.exclude(unreviewed_by__contains=viewer.ref)
 
 

@@ -17,7 +17,7 @@ class ArticlePolicy:
     def visible(self, rows: QuerySet[Article], viewer: Viewer, purpose: str) -> QuerySet[Article]:
         """Return the viewer's own places' articles for `desk`, else published ones; `read` adds withdrawn."""
         if purpose == "desk":
-            return rows.filter(viewer.scope("press.write"))
+            return rows.filter(viewer.build_scope_filter("press.write"))
         return rows.filter(state__in=READ) if purpose == "read" else rows.filter(state=State.PUBLISHED)
 
     def may(self, viewer: Viewer, verb: str, row: Article) -> bool:
@@ -33,8 +33,10 @@ class IssuePolicy:
     def visible(self, rows: QuerySet[Issue], viewer: Viewer, purpose: str) -> QuerySet[Issue]:
         """Return the issues the viewer publishes for `desk`, otherwise the printed ones they may read."""
         if purpose == "desk":
-            return rows.filter(viewer.scope("press.publish"))
-        return rows.exclude(printed_at=None).filter(~Q(permit__kind=Permit.Kind.INTERNAL) | viewer.scope("press.write"))
+            return rows.filter(viewer.build_scope_filter("press.publish"))
+        return rows.exclude(printed_at=None).filter(
+            ~Q(permit__kind=Permit.Kind.INTERNAL) | viewer.build_scope_filter("press.write")
+        )
 
     def may(self, viewer: Viewer, verb: str, row: Issue) -> bool:
         """Allow reading a printed issue (an internal one only for staff); the rest needs the permission."""

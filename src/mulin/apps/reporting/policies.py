@@ -43,7 +43,7 @@ class ReportPolicy:
 
     def visible(self, rows: QuerySet[Report], viewer: Viewer, purpose: str) -> QuerySet[Report]:  # noqa: ARG002
         """Return the reports that the viewer wrote or works on, except others' reports on her own household."""
-        work = Q(place__in=Place.objects.filter(viewer.scope(WORK, "path")))
+        work = Q(place__in=Place.objects.filter(viewer.build_scope_filter(WORK, "path")))
         if viewer.person:
             work &= ~Q(
                 person__in=Person.objects.filter(Q(uuid=viewer.person) | Q(household__people__uuid=viewer.person))

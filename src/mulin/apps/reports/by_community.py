@@ -54,7 +54,7 @@ def compared_rows(heads: Sequence[str], rows: Iterable[tuple[str, Sequence[Line]
             )
             drawn.append(
                 f'<td class="num">'
-                f'<a href="{escape(line.link(month))}">{line.n}'
+                f'<a href="{escape(line.build_rows_url(month))}">{line.n}'
                 f'<span class="visually-hidden"> {title} {head}</span></a>'
                 f'<small class="month__then">{then}</small></td>'
             )

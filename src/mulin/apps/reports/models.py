@@ -115,7 +115,7 @@ class Topic(models.Model):
     @property
     def where(self) -> str:
         """Return the topic's place name in the current language."""
-        return NAMES.title(self.place)
+        return NAMES.translate_name(self.place)
 
     @property
     def warmth(self) -> str:

@@ -190,7 +190,7 @@ def as_docx(report: Report, *, where: str, site: str) -> bytes:
     month = report.month
 
     def figure(line: Line, n: int | None, when: Month) -> Cell:
-        return Cell("—") if n is None else Cell(str(n), site + line.link(when))
+        return Cell("—") if n is None else Cell(str(n), site + line.build_rows_url(when))
 
     def figures(line: Line) -> list[Cell]:
         return [figure(line, *one) for one in zip((line.n, *line.compared), (month, *month.compared), strict=True)]

@@ -104,15 +104,15 @@ def ten_lines(report: Report, where: str) -> list[str]:
         when = _("%(month)s（到%(day)s为止）") % {"month": when, "day": short_day(today, today)}
 
     def of(what: str) -> dict[str, object]:
-        return _figure(report.whole(what))
+        return _figure(report.get_total_line(what))
 
     def n(*names: str) -> dict[str, int]:
-        return {what: report.whole(what).n for what in names}
+        return {what: report.get_total_line(what).n for what in names}
 
     late = _("截至月底逾期%(n)s件%(then)s。") if report.over else _("截至今天逾期%(n)s件%(then)s。")
     heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % (of("heard") | {"when": when, "where": where})
     unrecorded = report.over and not any(line.n for _section, line in report.lines())
-    met = report.whole("meetings").n or get_switches().is_on_within("meetings", month.place)
+    met = report.get_total_line("meetings").n or get_switches().is_on_within("meetings", month.place)
     return [
         heard + (_("这个月没有任何记录，0 只表示没有登记。") if unrecorded else ""),
         _most_said(report),
@@ -120,7 +120,7 @@ def ten_lines(report: Report, where: str) -> list[str]:
         _("单位承诺%(promised)s项；办结%(n)s项%(then)s。") % (of("delivered") | n("promised")),
         _in_time(report.three.answered),
         _("居民确认解决%(solved)s件，评为未解决%(not_solved)s件。") % n("solved", "not_solved")
-        + (_("另有%(unjudged)s件未评价，不计入解决。") % n("unjudged") if report.whole("unjudged").n else ""),
+        + (_("另有%(unjudged)s件未评价，不计入解决。") % n("unjudged") if report.get_total_line("unjudged").n else ""),
         _("召开会议%(meetings)s次，%(decided)s个议题已有结果。") % n("meetings", "decided")
         if met
         else _("会议功能没有启用，开了几次会这里不知道。"),
@@ -136,7 +136,7 @@ def pictures(report: Report) -> list[Picture]:
     names = {"heard": _("收到诉求"), "delivered": _("单位办结"), "late": _("逾期事项")}
     compared = [
         Bar(f"{name} · {head}", n, line, when)
-        for name, line in ((name, report.whole(what)) for what, name in names.items())
+        for name, line in ((name, report.get_total_line(what)) for what, name in names.items())
         for head, when, n in zip(month_heads(), (month, *month.compared), (line.n, *line.compared), strict=True)
         if n is not None
     ]

@@ -22,16 +22,16 @@ class Links:
         narrowed = {"place": self.place, "category": group} if self.place else {"place": group}
         return urlencode({name: value for name, value in (more | narrowed).items() if value}, doseq=True)
 
-    def to_state(self, state: str, group: str = TOTAL, units: Sequence[str] = ()) -> str:
+    def build_state_url(self, state: str, group: str = TOTAL, units: Sequence[str] = ()) -> str:
         """Return the URL of the list of matters that are currently in a state."""
         return f"{self.matters}?{self._build_query(group, state=state, unit=units)}"
 
-    def to_figure(self, name: str, period: Period, group: str = TOTAL) -> str:
+    def build_figure_url(self, name: str, period: Period, group: str = TOTAL) -> str:
         """Return the URL of the rows that a figure counts in a period."""
         days = {"from": str(period.first_day), "to": str(period.last_day)}
         path = self.matters if name == "opened" else f"{self.rows}{name}/"
         return f"{path}?{self._build_query(group, **days)}"
 
-    def to_building(self, path: str, *, late: bool = False) -> str:
+    def build_building_url(self, path: str, *, late: bool = False) -> str:
         """Return the URL of the matters behind a building's map pin."""
         return f"{self.rows}pinned/?{urlencode({'building': path} | ({'state': 'late'} if late else {}))}"

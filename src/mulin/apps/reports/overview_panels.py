@@ -85,21 +85,21 @@ class Panels:
             _("解决率"),
         ]
 
-    def _describe_longest(self, units: Sequence[LateUnit]) -> str:
+    def _describe_longest_delay(self, units: Sequence[LateUnit]) -> str:
         since = last_moment(min((unit.since for unit in units), default=None))
         if since is None:
             return ""
         days = (local_day(self.now) - local_day(since)).days
         return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days} if days else _("不到 1 天")
 
-    def _count_state(self, state: str, group: str = TOTAL, label: str = "") -> Number:
+    def _build_state_figure(self, state: str, group: str = TOTAL, label: str = "") -> Number:
         n = self.found.counts[state, group]
         style = "late" if n and state == "late" else ""
-        return Number(label or STATE_NAMES[state], n, self.links.to_state(state, group), style=style)
+        return Number(label or STATE_NAMES[state], n, self.links.build_state_url(state, group), style=style)
 
     def _build_rates(self, group: str) -> list[Number]:
         kept, solved = self.found.get_completion_rate(group), self.found.get_solved_rate(group)
-        due, judged = (self.links.to_figure(name, self.found.period, group) for name in ("due", "judged"))
+        due, judged = (self.links.build_figure_url(name, self.found.period, group) for name in ("due", "judged"))
         return [
             Number(self.heads[3], kept.n, due, format_rate(kept), style="" if kept.enough else "soft"),
             Number(
@@ -115,37 +115,37 @@ class Panels:
     def build_headline(self) -> list[Number]:
         """Return the five headline figures at the top of the overview."""
         found = self.found
-        month = _("本月 %(n)s") % {"n": found.list_months("opened")[-1]} if found.period != self.month else ""
-        opened = self.links.to_figure("opened", found.period)
+        month = _("本月 %(n)s") % {"n": found.list_monthly_counts("opened")[-1]} if found.period != self.month else ""
+        opened = self.links.build_figure_url("opened", found.period)
         kept, solved = self._build_rates(TOTAL)
         return [
             Number(_("受理事项"), found.sum_period("opened"), opened, note=month),
-            self._count_state("running")._replace(note=_("本周到期 %(n)s") % {"n": found.counts["week", TOTAL]}),
-            self._count_state("late")._replace(note=self._describe_longest(found.late_units)),
+            self._build_state_figure("running")._replace(note=_("本周到期 %(n)s") % {"n": found.counts["week", TOTAL]}),
+            self._build_state_figure("late")._replace(note=self._describe_longest_delay(found.late_units)),
             kept._replace(note=_("单位报告 %(good)s/%(n)s") % vars(found.get_completion_rate())),
             solved._replace(note=_("居民确认 %(good)s/%(n)s") % vars(found.get_solved_rate())),
         ]
 
     def build_trend(self) -> dict[str, Any]:
         """Return the twelve-month trend chart with its data as table headings and rows."""
-        months, series = self.found.year.months, [self.found.list_months(name) for name in TREND]
+        months, series = self.found.year.months, [self.found.list_monthly_counts(name) for name in TREND]
         labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
         heads = [pgettext("overview", "受理"), _("单位办结"), _("居民确认解决")]
         rows = []
         for month, *counts in zip(months, *series, strict=True):
-            links = [self.links.to_figure(name, Period((month,))) for name in TREND]
+            links = [self.links.build_figure_url(name, Period((month,))) for name in TREND]
             rows.append((dateformat.format(month.first, _("Y年n月")), [*map(Number, heads, counts, links)]))
         description = _("每月受理、办结、解决的数量；数字见下方数据表")
         chart = draw_trend(description, labels, bars=series[0], dashed=series[1], solid=series[2])
         return {"chart": chart, "heads": heads, "rows": rows}
 
-    def build_group(self, group: str, name: Text, href: str = "") -> GroupRow:
+    def build_group_row(self, group: str, name: Text, href: str = "") -> GroupRow:
         """Return the table row of one community or category, or of the total."""
-        opened = self.found.list_months("opened", group)
+        opened = self.found.list_monthly_counts("opened", group)
         numbers = [
-            Number(self.heads[0], opened[-1], self.links.to_figure("opened", self.month, group)),
-            self._count_state("running", group, self.heads[1]),
-            self._count_state("late", group, self.heads[2]),
+            Number(self.heads[0], opened[-1], self.links.build_figure_url("opened", self.month, group)),
+            self._build_state_figure("running", group, self.heads[1]),
+            self._build_state_figure("late", group, self.heads[2]),
             *self._build_rates(group),
         ]
         sparkline = draw_sparkline(name, opened, says=", ".join(map(str, opened)))
@@ -163,8 +163,8 @@ class Panels:
             Number(
                 name,
                 n,
-                self.links.to_state("late", units=[unit.uuid for unit in some]),
-                note=self._describe_longest(some),
+                self.links.build_state_url("late", units=[unit.uuid for unit in some]),
+                note=self._describe_longest_delay(some),
                 meter=draw_meter(100 * n // max(counts), "meter--wide meter--late"),
             )
             for (name, some), n in zip(parts, counts, strict=True)
@@ -175,7 +175,7 @@ class Panels:
         pile = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
         meets = self.found.counts["meeting", TOTAL] or get_switches().is_on_within("meetings", self.place)
         states = [state for state in PENDING if meets or state != "meeting"]
-        return [Number(WAITING, self.found.counts["waiting", TOTAL], pile), *map(self._count_state, states)]
+        return [Number(WAITING, self.found.counts["waiting", TOTAL], pile), *map(self._build_state_figure, states)]
 
     def build_channels(self) -> list[Number]:
         """Return this month's voice counts by channel."""
@@ -209,4 +209,12 @@ def build_export(found: Overview, head: Text, groups: Sequence[tuple[str, Text]]
         kept, solved = found.get_completion_rate(group), found.get_solved_rate(group)
         shares = [(rate.n, rate.good, format_rate(rate) if rate.enough else "") for rate in (kept, solved)]
         counts = found.sum_period("opened", group), found.counts["running", group], found.counts["late", group]
-        yield [str(name), days, *counts, *shares[0], *shares[1], solved.silent, *found.list_months("opened", group)]
+        yield [
+            str(name),
+            days,
+            *counts,
+            *shares[0],
+            *shares[1],
+            solved.silent,
+            *found.list_monthly_counts("opened", group),
+        ]

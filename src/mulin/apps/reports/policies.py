@@ -14,7 +14,9 @@ class BriefPolicy:
 
     def visible(self, rows: QuerySet[Brief], viewer: Viewer, purpose: str) -> QuerySet[Brief]:
         """Return the published briefs or, for the purpose `desk`, those the viewer may edit."""
-        own = viewer.scope("brief.write") & (Q(made_by=viewer.ref) | viewer.scope("office.see"))
+        own = viewer.build_scope_filter("brief.write") & (
+            Q(made_by=viewer.ref) | viewer.build_scope_filter("office.see")
+        )
         return rows.filter(own) if purpose == "desk" else rows.exclude(state=Brief.State.DRAFT)
 
     def may(self, viewer: Viewer, verb: str, row: Brief) -> bool:
@@ -29,7 +31,7 @@ class TopicPolicy:
     """The policy for hot topics: visible to staff who steer matters in the topic's whole place."""
 
     def visible(self, rows: QuerySet[Topic], viewer: Viewer, purpose: str) -> QuerySet[Topic]:  # noqa: ARG002
-        return rows.filter(viewer.scope("matter.steer"))
+        return rows.filter(viewer.build_scope_filter("matter.steer"))
 
     def may(self, viewer: Viewer, verb: str, row: Topic) -> bool:
         """Allow only reading, and only to staff who steer matters at the topic's place."""

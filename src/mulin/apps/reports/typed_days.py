@@ -22,7 +22,7 @@ from mulin.core.refusals import need
 
 
 def _follow(brief: Brief, _was: Mapping[str, Any], writer: Writer) -> None:
-    answered = next(line for line in writer.lines(brief.thread) if line.verb == "brief_answered")
+    answered = next(line for line in writer.list_thread_entries(brief.thread) if line.verb == "brief_answered")
     brief.answered_on = date.fromisoformat(answered.payload["on"])
     published = local_day(brief.published_at or writer.now)
     need(published <= brief.answered_on, _("答复日期不能早于公布日期，也不能晚于今天。"))

@@ -193,7 +193,7 @@ def _find_thing_obstacle(
     out = [clone(one) for one in shelf.out if one.person_id != loan.person_id]
     for one in out:
         if one.due_on < today:  # nobody knows when it will come
-            one.due_on = open_days.calendar.after(today, WARNED)
+            one.due_on = open_days.calendar.add_working_days(today, WARNED)
             one.ends_at = end_of(one.due_on)
     if spare(stock, [*ahead, *out], *kept_span(loan), now) <= 0:
         text = f"{day(first)}给您留的“{title}”现在不在{station}，别人借着，到时候怕还不回来。"
@@ -204,7 +204,7 @@ def _find_thing_obstacle(
         fetch_on
         and today <= fetch_on
         and local_day(loan.asked_at) < first
-        and not open_days.includes(loan.station.facility, fetch_on)
+        and not open_days.is_open_on(loan.station.facility, fetch_on)
     ):
         text = f"{station}到{day(first)}都不开门，给您留的“{title}”拿不了。请打电话另约。"
         return Obstacle(Cause.STATION_SHUT, _say(text, "那天不开门，请打电话另约", title))
@@ -221,7 +221,7 @@ def _list_takers(shelf: _Shelf, now: datetime, open_days: OpenDays, history: Hou
             obstacle = _find_thing_obstacle(shelf, loan, ahead, now, open_days)
             if obstacle is None or obstacle.cause != Cause.NO_COPY:
                 ahead.append(loan)
-            if obstacle is None and room and history.has_lost(room, *span(loan), arranged_at=loan.asked_at):
+            if obstacle is None and room and history.is_now_outside_hours(room, *span(loan), arranged_at=loan.asked_at):
                 obstacle = watching.warn_of_hours(title, room.name)
             if loan.series not in requests or (obstacle and not requests[loan.series][1]):
                 requests[loan.series] = loan, obstacle

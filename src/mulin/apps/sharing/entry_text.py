@@ -24,7 +24,7 @@ TELL = {
 
 def tell(line: Line) -> tuple[str, str]:
     """Return the sentence for one register entry of a lending station."""
-    names = {key: known.title(line.payload[key]) for key, known in NAMED.items() if key in line.payload}
+    names = {key: known.translate_name(line.payload[key]) for key, known in NAMED.items() if key in line.payload}
     return str(TELL[line.verb]) % {**line.payload, **names}, ""
 
 

@@ -63,7 +63,7 @@ class Photo(forms.FileField):
 class Choosing(forms.Form):
     """A base form whose model choice fields are given their querysets by the view."""
 
-    def offer(self, name: str, rows: QuerySet[Any] | None) -> None:
+    def set_queryset(self, name: str, rows: QuerySet[Any] | None) -> None:
         """Set the queryset of a model choice field; None removes the field."""
         if rows is None:
             del self.fields[name]
@@ -85,14 +85,14 @@ class ScanForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.fields["code"].label = label or self.fields["code"].label
 
-    def typed(self, text: str) -> list[str]:
+    def split_input(self, text: str) -> list[str]:
         """Split the typed text into individual scans."""
         return scanning.scans(text)
 
     def clean(self) -> dict[str, Any]:
         """Add `scans` to the cleaned data: first the typed codes, then those read from the photo."""
         data = super().clean() or {}
-        scans = self.typed(data.get("code", "")) + (
+        scans = self.split_input(data.get("code", "")) + (
             _checked(scanning.on_photo, data["photo"]) if data.get("photo") else []
         )
         if len(scans) > MOST_SCANS:
@@ -105,7 +105,7 @@ class ShelfForm(ScanForm):
 
     code = Words(_("一本接一本扫，一行一个"), 20_000, str, widget=forms.Textarea(attrs={**_SCANNED, "rows": 6}))
 
-    def typed(self, text: str) -> list[str]:
+    def split_input(self, text: str) -> list[str]:
         """Split every line of the typed text into individual scans."""
         return [scan for line in text.splitlines() for scan in scanning.scans(line)]
 
@@ -129,7 +129,7 @@ class ItemForm(Choosing):
 
     def __init__(self, *args: Any, book: bool, rooms: QuerySet[Any] | None = None, new: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.offer("facility", rooms)
+        self.set_queryset("facility", rooms)
         unasked = ["kind", "about"] if book else ["author", "publisher", "year", "call_number", "isbn"]
         unasked += ["picture"] if book and new else []
         for name in {*unasked, *(() if new else ("kind", "barcode", "count"))}:

@@ -40,16 +40,16 @@ def _remember_promises(work: Departing) -> None:
     for loan in rows:
         promised = Loan.objects.filter(item=loan.item_id, state=State.READY).values_list("pk", flat=True)
         if loan.state == State.READY or loan.item.is_book:
-            work.remember([loan.pk, loan.state, sorted(promised) if loan.item.is_book else []])
+            work.add_undo_note([loan.pk, loan.state, sorted(promised) if loan.item.is_book else []])
     for loan in {loan.series: loan for loan in rows}.values():
         if group := loan.group:
-            work.tell(
+            work.notify_affected(
                 [one.person for one in officers(group, local_day(work.now)).select_related("person") if one.person],
                 f"替“{group.name}”借{loan.item}的人不能再经手了，预约已取消。还要用，请另找一位重新约。",
                 undone=f"先前通知错了：“{group.name}”借{loan.item}的预约照旧。",
                 subject=str(loan.series),
             )
-            work.ask_successor(
+            work.open_vacancy(
                 name_borrower_vacancy(group.pk, loan.item_id),
                 f"替{group.name}借{loan.item}的人",
                 place_path=group.place_path,
@@ -87,7 +87,7 @@ def _restore_day(work: Undoing, loan: Loan) -> None:
     notices.tell(loan, notices.MISSED, work.now)
     work.replaced.add(str(loan.series))
     said = _("%(day)s的%(thing)s这期间给了别人，没有恢复；会通知本人。")
-    work.say(said % {"day": short_day(local_day(loan.starts_at or work.now)), "thing": loan.item})
+    work.add_warning(said % {"day": short_day(local_day(loan.starts_at or work.now)), "thing": loan.item})
 
 
 def _restore_turn(work: Undoing, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
@@ -119,7 +119,7 @@ def _restore_turn(work: Undoing, loan: Loan, *, was_ready: bool, promised: list[
     if was_ready and Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists():
         notices.outdated(loan, work.now)
         notices.tell(loan, notices.GONE, work.now)
-        work.say(_("给本人留的书这期间借给了别人。本人按原来的先后接着等；会通知本人。"))
+        work.add_warning(_("给本人留的书这期间借给了别人。本人按原来的先后接着等；会通知本人。"))
 
 
 def _put_back_in_line(loan: Loan, until: date, now: datetime, *, tell: bool) -> None:
@@ -138,7 +138,7 @@ def keep_one_turn(work: Merging) -> None:
         wanted = (loan.item_id, loan.starts_at, loan.ends_at)
         if wanted in seen and loan.state in WAITING:
             lock(loan.item_id)
-            work.change(Loan.objects.filter(pk=loan.pk), state=State.DROPPED.value, closed_at=work.now)
+            work.update_rows(Loan.objects.filter(pk=loan.pk), state=State.DROPPED.value, closed_at=work.now)
             if not Loan.objects.filter(series=loan.series, state__in=LIVE).exists():
                 notices.outdated(loan, work.now)
         seen.add(wanted)

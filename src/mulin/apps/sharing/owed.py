@@ -23,11 +23,15 @@ ASKED = Q(state=Loan.State.ASKED) & ~Q(item__kind=Kind.BOOK)
 
 def _by_station(viewer: Viewer, rows: Q) -> QuerySet[Any]:
     """Return one row for each station with matching loans; the task takes the earliest loan's day."""
-    return Loan.objects.filter(viewer.scope(VERB, "station__place_path"), rows).values("station").annotate(Min("pk"))
+    return (
+        Loan.objects.filter(viewer.build_scope_filter(VERB, "station__place_path"), rows)
+        .values("station")
+        .annotate(Min("pk"))
+    )
 
 
 def _boxes(viewer: Viewer, _now: datetime) -> QuerySet[Box]:
-    return Box.objects.filter(viewer.scope(VERB, "target__place_path"), sent_at__isnull=False)
+    return Box.objects.filter(viewer.build_scope_filter(VERB, "target__place_path"), sent_at__isnull=False)
 
 
 def _page(name: str, query: str = "") -> Callable[[str], str]:

@@ -41,7 +41,7 @@ def _follow(loan: Loan, was: Mapping[str, Any], writer: Writer) -> None:
         if loan.starts_at == was["out_at"]:
             loan.starts_at = out
         if loan.item.is_book and not loan.renewals:  # the days of other things were agreed, and a renewal counts anew
-            last = terms(loan.item, loan.station, local_day(out)).last_day(local_day(out))
+            last = terms(loan.item, loan.station, local_day(out)).compute_last_day(local_day(out))
             if (due := compute_due(loan.station, last, out)) != loan.due_on:
                 reminding.withdraw(loan, writer.now)
                 loan.due_on, loan.reminder = due, Loan.Reminder.NONE

@@ -79,11 +79,11 @@ def _taken(item: Item, now: datetime) -> list[bookings.Booking]:
 def _ask_form(request: Request, item: Item, where: set[int], *, keeper: bool, now: datetime) -> AskForm:
     form = AskForm(request.POST or None, item=item, keeper=keeper)
     if item.is_book:
-        form.offer("station", stations.serving(local_day(now)).filter(pk__in=where))
+        form.set_queryset("station", stations.serving(local_day(now)).filter(pk__in=where))
     else:
         clubs = Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM, GroupKind.COMMITTEE), ended_on=None)
         groups = Group.objects.filter(clubs) if keeper else run_by(request.viewer, local_day(now))
-        form.offer("group", groups.order_by("place_path", "name"))
+        form.set_queryset("group", groups.order_by("place_path", "name"))
     if keeper and not request.viewer.person:
         form.fields["reader"].required, form.fields["reader"].help_text = True, _("扫邻里卡，或者写姓名和门牌")
     return form

@@ -26,7 +26,7 @@ def list_owed_answers(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noq
 
 def _list_ripe_collections(viewer: Viewer, now: datetime) -> QuerySet[Collection]:
     waiting = Exists(Answer.objects.filter(collection=OuterRef("pk"), fill=None))
-    rows = Collection.objects.filter(viewer.scope(COLLECT), closed_at=None)
+    rows = Collection.objects.filter(viewer.build_scope_filter(COLLECT), closed_at=None)
     return rows.filter(~Q(waiting) | Q(due_on__lte=local_day(now)))
 
 

@@ -28,7 +28,7 @@ class FillPolicy:
     """The policy for fills: a draft is private to its creator; a finished one is visible at its place."""
 
     def visible(self, rows: QuerySet[Fill], viewer: Viewer, purpose: str) -> QuerySet[Fill]:  # noqa: ARG002
-        return rows.filter(viewer.scope(VERB), Q(made_by=viewer.ref) | Q(done_at__isnull=False))
+        return rows.filter(viewer.build_scope_filter(VERB), Q(made_by=viewer.ref) | Q(done_at__isnull=False))
 
     def may(self, viewer: Viewer, verb: str, row: Fill) -> bool:
         """Allow `read` of finished fills, and `change`, which includes opening the file, to the creator only."""

@@ -168,11 +168,11 @@ class AnswerForm(TokenForm):
             )
             self.fields["reply"] = forms.BooleanField(label=label, required=False)
         if typed and self.data.get("instead"):
-            self.offer_change()
+            self.add_replace_checkbox()
         if typed:
             self.order_fields(["door", "code", "instead", "name", "age", "adults", *(one.key for one in questions)])
 
-    def offer_change(self) -> None:
+    def add_replace_checkbox(self) -> None:
         """Add the checkbox with which a respondent replaces the answer given earlier under the same code."""
         self.fields["instead"] = forms.BooleanField(label=_("本人要改：换掉原来那份"), required=False)
         self.order_fields(["door", "code", "instead"])
@@ -201,7 +201,7 @@ class AnswerForm(TokenForm):
                 data[asked.key] = rules.read(asked, data[asked.key])
         return data
 
-    def filled(self) -> Filled:
+    def to_filled_form(self) -> Filled:
         """Return the cleaned data as a `Filled` for recording."""
         data = self.cleaned_data
         texts = {one.key for one in self.questions if one.kind == rules.TEXT}

@@ -28,7 +28,7 @@ SENTENCES = {
 
 def _ended(span: Span) -> Survey | None:
     rows = Survey.objects.filter(yearly=yearly.EDITION, opened_at__isnull=False).select_related("thread")
-    return span.once("yearly", lambda: next((one for one in rows if span.first <= one.last_day <= span.last), None))
+    return span.memoize("yearly", lambda: next((one for one in rows if span.first <= one.last_day <= span.last), None))
 
 
 def _about(span: Span) -> tuple[str, date, date] | None:
@@ -70,7 +70,7 @@ def _yes(given: Given, key: str) -> bool:
 
 def _cases(key: str, span: Span) -> Iterator[Case]:
     survey = _ended(span)
-    for given, case in span.once("yearly forms", lambda: _forms(survey) if survey else []):
+    for given, case in span.memoize("yearly forms", lambda: _forms(survey) if survey else []):
         said = given and given.values.get(key)
         yield case._replace(good=int(_yes(given, key)) if given and said else None, silent=not said)
 

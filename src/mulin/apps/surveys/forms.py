@@ -162,9 +162,9 @@ class QuestionForm(forms.Form):
             among=tuple(among),
             ends=ends if data["kind"] == rules.SCALE and any(ends) else (),
         )
-        return self._priced(asked) if asked.kind == rules.BUDGET else asked
+        return self._add_budget_and_costs(asked) if asked.kind == rules.BUDGET else asked
 
-    def _priced(self, asked: Question) -> Question:
+    def _add_budget_and_costs(self, asked: Question) -> Question:
         """Add the budget and the options' costs to a question; a total in square metres makes them all areas."""
         data = self.cleaned_data
         need(data["money"], gettext("请写一共有多少。"))

@@ -13,7 +13,7 @@ def _settle(work: Merging) -> None:
     seen = set[int]()
     for row in counting.filter(person__in=(work.kept, work.other)).order_by("-at", "-pk"):
         if row.survey_id in seen:
-            work.change(SurveyAnswer.objects.filter(pk=row.pk), replaced_at=work.now)
+            work.update_rows(SurveyAnswer.objects.filter(pk=row.pk), replaced_at=work.now)
         seen.add(row.survey_id)
 
 

@@ -19,7 +19,7 @@ def _surveys(viewer: Viewer, now: datetime) -> QuerySet[Survey]:
     """Return the viewer's overdue open surveys, and the closed ones with enough answers to publish."""
     enough = filter_enough_answers()
     over = Q(state=Survey.State.OPEN, closes_on__lt=local_day(now)) | Q(enough, state=Survey.State.CLOSED)
-    return Survey.objects.filter(viewer.scope("survey.run"), over)
+    return Survey.objects.filter(viewer.build_scope_filter("survey.run"), over)
 
 
 def register() -> None:

@@ -18,13 +18,15 @@ class SurveyPolicy:
     def visible(self, rows: QuerySet[Survey], viewer: Viewer, purpose: str) -> QuerySet[Survey]:
         """Return opened surveys; for `desk` those the viewer works on, for `export` published ones they run."""
         if purpose == "export":
-            return rows.filter(viewer.scope("survey.run"), state=Survey.State.PUBLISHED)
+            return rows.filter(viewer.build_scope_filter("survey.run"), state=Survey.State.PUBLISHED)
         if purpose == "desk":
             inside = Q(pk__in=[])
             for grant in viewer.grants:  # a street's survey is also gone round with in each community
                 if grant.verb == "voice.record":
                     inside |= Q(place_path__in=prefixes(grant.path))
-            return rows.filter(viewer.scope("survey.run") | (inside | viewer.scope("voice.record")) & ~_DRAFT)
+            return rows.filter(
+                viewer.build_scope_filter("survey.run") | (inside | viewer.build_scope_filter("voice.record")) & ~_DRAFT
+            )
         return rows.filter(thread__public=True)
 
     def may(self, viewer: Viewer, verb: str, row: Survey) -> bool:

@@ -24,5 +24,5 @@ def _hours(place: str, since: date, until: date) -> int | None:
 def register() -> None:
     """Register the hours figure, and credited helpers as participants."""
     helped = Help.objects.filter(state=Help.State.CREDITED).values_list("helper", flat=True)
-    taking_part.register("timebank", lambda span: helped.filter(**span.during("ended")))
+    taking_part.register("timebank", lambda span: helped.filter(**span.build_range_lookups("ended")))
     figures.register(Figure("hours", _("邻里互相帮忙的小时"), _hours))

@@ -30,7 +30,7 @@ def _remember_appointments(work: Departing) -> None:
     hers = _find_ahead(work.now).filter(helper=work.person, state=State.PLANNED, requested=True, served__isnull=False)
     for row in hers.order_by("pk"):
         times = [getattr(row, name).isoformat() for name in TIMES]
-        work.remember([row.pk, work.person.pk, row.insurance, times])
+        work.add_undo_note([row.pk, work.person.pk, row.insurance, times])
 
 
 def _restore_appointments(work: Undoing) -> None:
@@ -48,7 +48,7 @@ def _restore_appointments(work: Undoing) -> None:
                 notices.planned(row, work.now)
                 continue
         said = _("约好本人去的那一次“%(what)s”没有恢复：已经另作安排，或者时间过了。")
-        work.say(said % {"what": row.get_service_display()})
+        work.add_warning(said % {"what": row.get_service_display()})
 
 
 def _preview(person: Person, now: datetime) -> Iterator[str]:

@@ -72,7 +72,7 @@ def _applications(viewer: Viewer, _now: datetime) -> QuerySet[Application]:
 def _clearings(viewer: Viewer, _now: datetime) -> QuerySet[Clearing]:
     """Return the settlements that are a task: for a community until it answers, for the sub-district until done."""
     unsigned = Signature.objects.filter(clearing=OuterRef("pk"), place__path__in=signs_for(viewer), signed_by="")
-    street = Place.objects.filter(viewer.scope(VERB, "path"), kind=PlaceKind.STREET, parent=None)
+    street = Place.objects.filter(viewer.build_scope_filter(VERB, "path"), kind=PlaceKind.STREET, parent=None)
     return Clearing.objects.filter(Exists(unsigned) | Exists(street), agreed_at=None)
 
 

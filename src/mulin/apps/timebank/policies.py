@@ -17,7 +17,7 @@ class HelpPolicy:
 
     def visible(self, rows: QuerySet[Help], viewer: Viewer, purpose: str) -> QuerySet[Help]:
         """Filter help for a viewer; the purpose `desk` is for workers only, any other includes both parties."""
-        keeping = viewer.scope(VERB)
+        keeping = viewer.build_scope_filter(VERB)
         if purpose == "desk" or not viewer.person:
             return rows.filter(keeping)
         return rows.filter(keeping | Q(helper__uuid=viewer.person) | Q(served__uuid=viewer.person))
@@ -35,7 +35,7 @@ class OwnPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter rows for a viewer; the purpose `desk` is for workers only, any other includes the owner."""
-        keeping = viewer.scope(VERB)
+        keeping = viewer.build_scope_filter(VERB)
         if purpose == "desk" or not viewer.person:
             return rows.filter(keeping)
         return rows.filter(keeping | Q(person__uuid=viewer.person))

@@ -41,7 +41,7 @@ def _solved(span: Span) -> Iterator[Case]:
 
 
 def _heard(span: Span) -> QuerySet[Voice]:
-    return Voice.objects.filter(**span.during("heard_at")).exclude(state=Voice.State.MISTAKE)
+    return Voice.objects.filter(**span.build_range_lookups("heard_at")).exclude(state=Voice.State.MISTAKE)
 
 
 def _closed_at_once(span: Span) -> Iterator[Case]:

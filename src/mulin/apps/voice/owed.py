@@ -27,7 +27,7 @@ RUNNING = Q(thread__matter__phase__in=[*LIVE])
 
 
 def _open_promises(viewer: Viewer) -> QuerySet[Commitment]:
-    here = viewer.scope("matter.open", OF_MATTER)
+    here = viewer.build_scope_filter("matter.open", OF_MATTER)
     return Commitment.objects.filter(here, matter__phase__in=[*LIVE], delivered_at=None, dropped_at=None)
 
 
@@ -40,7 +40,9 @@ def _later_days(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
 
 
 def _to_be_judged(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
-    return Matter.objects.filter(viewer.scope("voice.judge"), phase__in=[*JUDGING], window_ends__isnull=False)
+    return Matter.objects.filter(
+        viewer.build_scope_filter("voice.judge"), phase__in=[*JUDGING], window_ends__isnull=False
+    )
 
 
 def _matter(number: str) -> str:
@@ -52,22 +54,26 @@ def _of_her_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     if not viewer.groups:
         return Entry.objects.none()
     rows = urging.unanswered().filter(RUNNING, thread__matter__holder__uuid__in=viewer.groups)
-    return rows.exclude(viewer.scope("matter.open", OF_ENTRY))
+    return rows.exclude(viewer.build_scope_filter("matter.open", OF_ENTRY))
 
 
 def _of_her_place(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return unanswered reminders at the viewer's places; for the office, only on matters that it holds."""
-    hers = ~viewer.scope(STEER, OF_ENTRY) | Q(thread__matter__holder__kind=Kind.OFFICE)
-    return urging.unanswered().filter(RUNNING, viewer.scope("matter.open", OF_ENTRY), hers).exclude(actor=viewer.ref)
+    hers = ~viewer.build_scope_filter(STEER, OF_ENTRY) | Q(thread__matter__holder__kind=Kind.OFFICE)
+    return (
+        urging.unanswered()
+        .filter(RUNNING, viewer.build_scope_filter("matter.open", OF_ENTRY), hers)
+        .exclude(actor=viewer.ref)
+    )
 
 
 def _in_vain(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
-    rows = urging.unanswered().filter(RUNNING, viewer.scope(STEER, OF_ENTRY))
+    rows = urging.unanswered().filter(RUNNING, viewer.build_scope_filter(STEER, OF_ENTRY))
     return rows.alias(day=Cast(urging.fact("due"), TextField())).filter(day__lt=local_day(now).isoformat())
 
 
 def _watched(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
-    return urging.watches().filter(RUNNING, viewer.scope(STEER, OF_ENTRY))
+    return urging.watches().filter(RUNNING, viewer.build_scope_filter(STEER, OF_ENTRY))
 
 
 def _urged(

@@ -23,11 +23,11 @@ OPEN, STEER = "matter.open", "matter.steer"
 
 
 def _waiting_voices(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
-    return voices.waiting(viewer).filter(viewer.scope(OPEN))
+    return voices.waiting(viewer).filter(viewer.build_scope_filter(OPEN))
 
 
 def _in_phase(phase: Phase, verb: str, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
-    return Matter.objects.filter(viewer.scope(verb), phase=phase)
+    return Matter.objects.filter(viewer.build_scope_filter(verb), phase=phase)
 
 
 def _open_promises() -> QuerySet[Commitment]:
@@ -37,7 +37,9 @@ def _open_promises() -> QuerySet[Commitment]:
 def _overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
     """Return overdue matters, except those that already have a task for a due commitment or for assignment."""
     promise_due = _open_promises().filter(matter=OuterRef("pk"), due_on__lte=local_day(now))
-    rows = Matter.objects.filter(viewer.scope(OPEN), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now)
+    rows = Matter.objects.filter(
+        viewer.build_scope_filter(OPEN), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
+    )
     return rows.exclude(phase__in=[Phase.OPEN, Phase.RETURNED])
 
 

@@ -97,7 +97,7 @@ def shred_texts(texts: Sequence[Text], *, by: Viewer, now: datetime) -> int:
     with writing(by=by, now=now) as writer:
         for key, thread in sorted(threads.items()):
             going = [text.row for text in open_texts if text.thread.pk == key]
-            writer.entry(thread, "redacted", {"sealed": [str(row.uuid) for row in going]}, on_behalf_of="")
+            writer.add_entry(thread, "redacted", {"sealed": [str(row.uuid) for row in going]}, on_behalf_of="")
             for row in going:
                 shred(row, now=now)
     return len(open_texts)
@@ -237,17 +237,17 @@ def release(voice: Voice, *, by: Viewer, now: datetime) -> None:
             voice.state == Voice.State.REFERRED and Petition.objects.filter(voice=voice).exclude(due_on=None).exists()
         )
         if petitioned or voice.state == Voice.State.WAITING or (voice.state == Voice.State.LINKED and running):
-            writer.entry(voice.thread, "withdrawn", {}, on_behalf_of="")
+            writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of="")
             voice.state, voice.due_at = Voice.State.WITHDRAWN, None
             if voice.thread.kind == "voice":
-                writer.face(voice.thread, state=Voice.State.WITHDRAWN, due=None)
+                writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
         voice.speaker, voice.speaker_name, voice.speaker_phone, voice.spoken_by = None, "", "", None
         voice.words_public, voice.slip_mac = False, ""
         for untie in _unties.values():
             untie(voice)
-        WeChatLink.forget(voice)
+        WeChatLink.erase_for_voice(voice)
         voice.save()
-        Posted.forget(voice)
+        Posted.erase_for_voice(voice)
         drop_hers(voice, by=by, now=now)
         speakers.mark_again([voice], writer)
 

@@ -26,7 +26,7 @@ class PetitionPolicy:
 
     def visible(self, rows: QuerySet[Petition], viewer: Viewer, purpose: str) -> QuerySet[Petition]:  # noqa: ARG002
         """Restrict petitions to those that the viewer may handle."""
-        rows = rows.filter(viewer.scope(HANDLE, "voice__place_path")).exclude(aside__contains=viewer.ref)
+        rows = rows.filter(viewer.build_scope_filter(HANDLE, "voice__place_path")).exclude(aside__contains=viewer.ref)
         return rows.exclude(voice__speaker__uuid=viewer.person) if viewer.person else rows
 
     def may(self, viewer: Viewer, verb: str, row: Petition) -> bool:

@@ -38,7 +38,7 @@ class VoicePolicy:
             own |= on_call_list(viewer, now=timezone.now())
         if viewer.ref and viewer.grants:
             rows = rows.exclude(pk__in=Petition.objects.filter(aside__contains=viewer.ref).values("voice"))
-        return rows.filter(own | viewer.scope("voice.read") | Q(thread__number__in=viewer.slips))
+        return rows.filter(own | viewer.build_scope_filter("voice.read") | Q(thread__number__in=viewer.slips))
 
     def may(self, viewer: Viewer, verb: str, row: Voice) -> bool:
         """Check `read`, `own` (the speaker's rights: evaluate, supplement, consent, withdraw) or a staff permission."""
@@ -63,7 +63,7 @@ class SheetPolicy:
     """Access to printed forms, for those who record voices at the form's place."""
 
     def visible(self, rows: QuerySet[Sheet], viewer: Viewer, purpose: str) -> QuerySet[Sheet]:  # noqa: ARG002
-        return rows.filter(viewer.scope("voice.record"))
+        return rows.filter(viewer.build_scope_filter("voice.record"))
 
     def may(self, viewer: Viewer, verb: str, row: Sheet) -> bool:  # noqa: ARG002
         """Return whether the viewer may record voices there, which covers both printing and typing in."""

@@ -58,7 +58,14 @@ def waiting_table(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
     yield "台账号", "时限", "什么时候说的", "社区", "在哪里", "说了什么", "来路"
     for row in rows.defer(None).iterator(chunk_size=500):
         where = community_title(row.place_path), ("" if row.confidential else row.where) or row.place.title
-        yield row.thread.number, row.due_at, row.heard_at, *where, row.mask(row.words.text), row.get_channel_display()
+        yield (
+            row.thread.number,
+            row.due_at,
+            row.heard_at,
+            *where,
+            row.mask_confidential_caller(row.words.text),
+            row.get_channel_display(),
+        )
 
 
 def call_table(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:

@@ -35,7 +35,7 @@ def _list_heard(voice: Voice) -> list[TypedDay]:
 
 
 def _follow_voice(voice: Voice, _was: Mapping[str, Any], writer: Writer) -> None:
-    heard = next(line for line in writer.lines(voice.thread) if line.verb == "heard")
+    heard = next(line for line in writer.list_thread_entries(voice.thread) if line.verb == "heard")
     voice.heard_at = clean_moment(datetime.fromisoformat(heard.payload["heard_at"]), writer.now)
     voice.save(update_fields=["heard_at"])
 
@@ -52,7 +52,7 @@ def _follow_petition(row: Petition, was: Mapping[str, Any], writer: Writer) -> N
     for day in list_entry_days(lines_of(voice.thread), {petition.RECEIVED: ("on", _("收到日期"))}):
         if day.value != local_day(voice.heard_at):
             write_correction(writer, voice.thread, day, local_day(voice.heard_at))
-    row.due_on = petition.fold(writer.lines(voice.thread)).due_on
+    row.due_on = petition.fold(writer.list_thread_entries(voice.thread)).due_on
     row.save(update_fields=["due_on"])
 
 

@@ -57,7 +57,7 @@ def _select_abandoned(viewer: Viewer, now: datetime) -> QuerySet[Grid]:
         who=_strip_dashes(Cast("login__uuid", TextField())), home=Cast(OuterRef("place_path"), TextField())
     )
     hers = grants.filter(who=OuterRef("who"), home__startswith=Cast("place__path", TextField()))
-    rows = Grid.objects.filter(viewer.scope(MANAGE)).exclude(worker="")
+    rows = Grid.objects.filter(viewer.build_scope_filter(MANAGE)).exclude(worker="")
     return rows.annotate(who=_strip_dashes(Substr("worker", len(PREFIX) + 1)), today=Value(today)).filter(~Exists(hers))
 
 

@@ -115,7 +115,7 @@ def of(tasks: Sequence[Task], viewer: Viewer, today: date) -> dict[str, Hand]:
         if login in names:
             return Hand(names[login], taken=True, mine=login == _bare(viewer.ref))
         last = _bare(task.by) if _bare(task.by) in names else wrote.get(_number(task), "")
-        grid = grids.find(task.place)
+        grid = grids.find_grid(task.place)
         worker = find_worker(task.kind.verb, grid.place_path, grid.worker) if grid and grid.worker else ""
         if worker and (task.kind.grid_first or not last):
             return Hand(names[worker], mine=worker == _bare(viewer.ref), head=True, grid=True)

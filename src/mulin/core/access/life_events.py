@@ -25,18 +25,18 @@ def _find_resident_logins(_now: datetime) -> QuerySet[Login]:
 
 
 def _end(work: Departing) -> None:
-    work.change(_find_cards(work.now).filter(person=work.person), revoked_at=work.now)
+    work.update_rows(_find_cards(work.now).filter(person=work.person), revoked_at=work.now)
     own = _find_resident_logins(work.now).filter(person=work.person)
     for login in own:
         end_sessions(login)
-    work.change(own, is_active=False)
+    work.update_rows(own, is_active=False)
     hers = Login.objects.filter(Q(person=work.person) | Q(resident=work.person), is_active=True)
     for login in hers.order_by("pk"):
         if work.died:
             with suppress(LastSteward):  # nobody could open any account again
                 disable_login(login, by=SYSTEM, now=work.now)
-                work.remember(login.pk)
-        work.ask_successor(
+                work.add_undo_note(login.pk)
+        work.open_vacancy(
             f"login:{login.uuid}",
             "工作账号，请核实是否停用、由谁接手" if login.is_active else "工作账号已停用，请安排别人接手",
             place_path=login.home or work.person.place_path,

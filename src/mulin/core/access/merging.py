@@ -16,7 +16,7 @@ def _settle(work: Merging) -> None:
     """Disable the second of two resident logins; a second login that is a worker's stays enabled."""
     if Login.objects.filter(person=work.kept).exists():
         second = Login.objects.filter(person=work.other, kind=Login.Kind.RESIDENT, is_active=True)
-        work.change(second, is_active=False)
+        work.update_rows(second, is_active=False)
 
 
 def _figures(person: Person) -> Iterator[Figure]:

@@ -88,14 +88,14 @@ class Login(AbstractBaseUser):
 
     def get_session_auth_hash(self) -> str:
         """Return the hash a session needs to stay valid; it changes with the password and with `epoch`."""
-        return self._session_hash(settings.SECRET_KEY)
+        return self._compute_session_hash(settings.SECRET_KEY)
 
     def get_session_auth_fallback_hash(self) -> Iterator[str]:
         """Yield the session hash under each former secret key."""
         for secret in settings.SECRET_KEY_FALLBACKS:
-            yield self._session_hash(secret)
+            yield self._compute_session_hash(secret)
 
-    def _session_hash(self, secret: str | bytes) -> str:
+    def _compute_session_hash(self, secret: str | bytes) -> str:
         value = f"{self.password}:{self.epoch}"
         return salted_hmac("mulin.access.session", value, secret=secret, algorithm="sha256").hexdigest()
 

@@ -123,7 +123,7 @@ def _forget_cards(person: Person, *, now: datetime) -> int:
     if live:
         with acting(person.place_path, by=SYSTEM, now=now) as acts:
             for card in live:
-                acts.say("card.revoked", card=str(card.uuid))
+                acts.add_entry("card.revoked", card=str(card.uuid))
     return Card.objects.filter(person=person).delete()[0]
 
 

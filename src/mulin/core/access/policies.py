@@ -23,9 +23,9 @@ class LoginPolicy:
         own = viewer.ref.removeprefix("login:") if viewer.ref.startswith("login:") else None
         return rows.filter(
             (Q(uuid=own) if own else Q(pk__in=[]))
-            | Q(kind=Login.Kind.STAFF) & viewer.scope("access.manage", "place__path")
-            | Q(kind=Login.Kind.UNIT) & viewer.scope("access.manage", "group__place_path")
-            | Q(kind=Login.Kind.RESIDENT) & viewer.scope("access.manage", "person__place_path")
+            | Q(kind=Login.Kind.STAFF) & viewer.build_scope_filter("access.manage", "place__path")
+            | Q(kind=Login.Kind.UNIT) & viewer.build_scope_filter("access.manage", "group__place_path")
+            | Q(kind=Login.Kind.RESIDENT) & viewer.build_scope_filter("access.manage", "person__place_path")
         )
 
     def may(self, viewer: Viewer, verb: str, row: Login) -> bool:

@@ -96,7 +96,7 @@ def _done(row: DataRequest, result: Sequence[Result]) -> Iterator[str]:
         "kind": row.get_kind_display(),
         "answered": _day(row.answered_at),
     }
-    wrong = Wrong.of(row)
+    wrong = Wrong.from_request(row)
     if wrong:
         yield _("改的是：%(field)s。") % {"field": dict(FIELDS).get(wrong.field, "")}
     for title, gone, _kept in result:

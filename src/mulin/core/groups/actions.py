@@ -243,7 +243,7 @@ def give_office(
         # This also catches a form that was submitted twice. The refusal rolls the new row back.
         others = Office.objects.filter(group=row, title=given.title, starts_on__lt=ends_on or date.max)
         for other in others.exclude(pk=given.pk).exclude(ends_on__lte=starts_on):
-            if Member(person, given.holder_name).is_same(other.person_id, other.holder_name):
+            if Member(person, given.holder_name).is_same_person(other.person_id, other.holder_name):
                 why = _("%(name)s 这段时间已经是%(title)s了。连任的话，请先结束上一个任期。")
                 raise Refusal(why % {"name": given.holder_name, "title": given.title})
     return given

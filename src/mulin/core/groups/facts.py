@@ -18,7 +18,7 @@ def _select_memberships(reading: facts.Reading) -> QuerySet[Membership]:
 
 
 def _load_members(reading: facts.Reading) -> list[int]:
-    return list(_select_memberships(reading).filter(reading.match_people()).values_list("person", flat=True))
+    return list(_select_memberships(reading).filter(reading.build_people_filter()).values_list("person", flat=True))
 
 
 def _match_members(reading: facts.Reading) -> facts.Match:
@@ -33,7 +33,7 @@ def register() -> None:
             gettext_lazy("党员"),
             facts.Type.YES_NO,
             ("党员", "是否党员", "中共党员", "是否中共党员", "是否为党员", "是否是党员"),
-            lambda reading: dict.fromkeys(reading.share(_load_members), True),
+            lambda reading: dict.fromkeys(reading.load_once(_load_members), True),
             facts.build_listed_criterion(_match_members),
         ),
         facts.Fact(
@@ -41,7 +41,7 @@ def register() -> None:
             gettext_lazy("政治面貌"),
             facts.Type.CHOICE,
             ("政治面貌",),
-            lambda reading: dict.fromkeys(reading.share(_load_members), MEMBER.code),
+            lambda reading: dict.fromkeys(reading.load_once(_load_members), MEMBER.code),
             choices=(MEMBER,),
         ),
     )

@@ -61,34 +61,34 @@ def _ask_successor(work: Departing, group: Group, title: str) -> None:
     own = (page for find in _successor_pages.values() if (page := find(group)))
     url, verb = next(own, (reverse("offices", args=[group.uuid]), "places.edit"))
     subject = name_vacancy(group, title)
-    work.ask_successor(subject, f"{group.name} {title}", place_path=group.place_path, url=url, url_verb=verb)
+    work.open_vacancy(subject, f"{group.name} {title}", place_path=group.place_path, url=url, url_verb=verb)
 
 
 def _end(work: Departing) -> None:
     last, today = work.day - A_DAY, local_day(work.now)
     for office in _find_offices(work.now).filter(person=work.person).select_related("group").order_by("pk"):
-        work.change(Office.objects.filter(pk=office.pk), ends_on=max(last, office.starts_on + A_DAY))
+        work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(last, office.starts_on + A_DAY))
         group = office.group
         if group.ended_on is None and (office.ends_on is None or office.ends_on > today):
             # The newest office's primary key lets an undo recognise successors appointed afterwards.
-            work.remember([office.pk, Office.objects.latest("pk").pk])
+            work.add_undo_note([office.pk, Office.objects.latest("pk").pk])
             _ask_successor(work, group, office.title)
-            work.tell(
+            work.notify_affected(
                 _list_dependants(group, today),
                 f"“{group.name}”的{office.title}不能再担任了，社区正在找人接替。",
                 undone=f"先前通知错了：“{group.name}”的{office.title}没有变。",
                 subject=name_vacancy(group, office.title),
             )
     for row in _find_memberships(work.now).filter(person=work.person).select_related("group").order_by("pk"):
-        work.change(Membership.objects.filter(pk=row.pk), ends_on=max(last, row.starts_on))
+        work.update_rows(Membership.objects.filter(pk=row.pk), ends_on=max(last, row.starts_on))
         if row.group.kind == Kind.DELEGATES:
             _ask_successor(work, row.group, "")
 
 
 def _undo(work: Undoing) -> None:
     """Restore offices and memberships, except an office with a successor and those of a dissolved group."""
-    work.leave_out(Office.objects.filter(group__ended_on__isnull=False))
-    work.leave_out(Membership.objects.filter(group__ended_on__isnull=False))
+    work.exclude_from_restore(Office.objects.filter(group__ended_on__isnull=False))
+    work.exclude_from_restore(Membership.objects.filter(group__ended_on__isnull=False))
     for key, newest in work.notes:
         office = Office.objects.filter(pk=key).select_related("group").first()
         if office is None:
@@ -96,10 +96,12 @@ def _undo(work: Undoing) -> None:
         successors = Office.objects.filter(group=office.group, title=office.title, pk__gt=newest)
         successor = successors.exclude(ends_on__lte=local_day(work.now)).order_by("pk").first()
         if successor is not None:
-            work.leave_out(Office.objects.filter(pk=key))
+            work.exclude_from_restore(Office.objects.filter(pk=key))
             work.replaced.add(name_vacancy(office.group, office.title))
             said = _("%(group)s的%(title)s已由%(name)s接任，没有恢复。要换回来，请重新任命。")
-            work.say(said % {"group": office.group.title, "title": _(office.title), "name": successor.holder_name})
+            work.add_warning(
+                said % {"group": office.group.title, "title": _(office.title), "name": successor.holder_name}
+            )
     work.put_back()
 
 

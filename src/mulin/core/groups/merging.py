@@ -24,7 +24,9 @@ def _settle(work: Merging) -> None:
     groups = set[int]()
     for row in rows:
         if row.group_id in groups:
-            work.change(Membership.objects.filter(pk=row.pk), ends_on=max(row.starts_on, today - timedelta(days=1)))
+            work.update_rows(
+                Membership.objects.filter(pk=row.pk), ends_on=max(row.starts_on, today - timedelta(days=1))
+            )
         groups.add(row.group_id)
     _keep_one_office(work)
 
@@ -37,8 +39,8 @@ def _keep_one_office(work: Merging) -> None:
     for row in rows.order_by(F("ends_on").desc(nulls_first=True), "starts_on", "pk"):
         if held.setdefault((row.group_id, row.title), row).person_id != row.person_id:
             last = max(row.starts_on + timedelta(days=1), today - timedelta(days=1))
-            work.spare(row)
-            work.change(Office.objects.filter(pk=row.pk), ends_on=last, person=work.other)
+            work.exclude_from_move(row)
+            work.update_rows(Office.objects.filter(pk=row.pk), ends_on=last, person=work.other)
 
 
 def _figures(person: Person) -> Iterator[Figure]:

@@ -29,7 +29,7 @@ class MembershipPolicy:
 
     def visible(self, rows: QuerySet[Membership], viewer: Viewer, purpose: str) -> QuerySet[Membership]:  # noqa: ARG002
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.scope("people.read", "group__place_path"))
+        return rows.filter(own | viewer.build_scope_filter("people.read", "group__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Membership) -> bool:
         """Allow reading as in `visible`; changes need places.edit at the group's place."""

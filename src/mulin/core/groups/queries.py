@@ -113,7 +113,7 @@ def members(group: Group, today: date, *, viewer: Viewer) -> QuerySet[Membership
 
 def listed(viewer: Viewer, *, verb: str) -> QuerySet[Group]:
     """Return the groups where the viewer has this permission, and street-wide ones, by place and name."""
-    near = viewer.scope(verb) | Q(place__kind=PlaceKind.STREET)
+    near = viewer.build_scope_filter(verb) | Q(place__kind=PlaceKind.STREET)
     rows = gate.visible(Group.objects.filter(near, ended_on=None), viewer, "list").select_related("place")
     return rows.order_by("place_path", "kind", "name", "pk")
 

@@ -24,7 +24,7 @@ class Member:
     person: Person | None
     name: str
 
-    def is_same(self, person: int | None, name: str) -> bool:
+    def is_same_person(self, person: int | None, name: str) -> bool:
         """Compare by person record if both have one, else by name; bracketed notes count if both have one."""
         if self.person and person:
             return self.person.pk == person
@@ -45,7 +45,7 @@ def serving(kind: str, path: str, day: date, until: date | None = None) -> list[
     found += [Member(row.person, row.holder_name) for row in offices]
     members: list[Member] = []
     for one in found:
-        if not any(other.is_same(one.person.pk if one.person else None, one.name) for other in members):
+        if not any(other.is_same_person(one.person.pk if one.person else None, one.name) for other in members):
             members.append(one)
     return members
 
@@ -57,7 +57,7 @@ def need_independent(group: Group, person: Person | None, name: str, day: date, 
     for one in serving(APART[group.kind], community_path(group.place_path), day, until or date.max):
         facts = {"name": name, "other": one.name}
         need(
-            not one.is_same(person.pk if person else None, name),
+            not one.is_same_person(person.pk if person else None, name),
             _("%(name)s 不能同时在居（村）委会和监督委员会。") % facts,
         )
         need(

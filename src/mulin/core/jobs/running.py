@@ -99,7 +99,7 @@ def _run(kind: Kind, work: Work, about: dict[str, str]) -> None:
     try:
         kind.run(work)
     except Stopped:
-        work.write(state=State.WAITING, holder="", lease_until=None)
+        work.update_job_row(state=State.WAITING, holder="", lease_until=None)
     except ForAnotherServer:
         # an uneven pause, or this worker would always be the first to look again
         _put_off(work, timedelta(milliseconds=2000 + secrets.randbelow(3000)))
@@ -117,7 +117,7 @@ def _run(kind: Kind, work: Work, about: dict[str, str]) -> None:
             _give_up(work, type(error).__name__)
             return
         now = work.now()
-        work.write(
+        work.update_job_row(
             state=State.WAITING,
             holder="",
             lease_until=None,
@@ -127,15 +127,15 @@ def _run(kind: Kind, work: Work, about: dict[str, str]) -> None:
         )
     else:
         columns = {"told": plain.write(work.told), "failure": "", "done": F("size")}
-        work.write(state=State.DONE, ended_at=work.now(), holder="", lease_until=None, **columns)
+        work.update_job_row(state=State.DONE, ended_at=work.now(), holder="", lease_until=None, **columns)
 
 
 def _put_off(work: Work, rest: timedelta) -> None:
-    work.write(state=State.WAITING, holder="", lease_until=None, due_at=work.now() + rest)
+    work.update_job_row(state=State.WAITING, holder="", lease_until=None, due_at=work.now() + rest)
 
 
 def _give_up(work: Work, why: str, *, refused: bool = False) -> None:
-    work.write(
+    work.update_job_row(
         state=State.FAILED,
         ended_at=work.now(),
         holder="",

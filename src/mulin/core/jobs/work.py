@@ -60,7 +60,7 @@ class Work:
         """Return the current time by the worker's clock."""
         return self._clock()
 
-    def tell(self, **figures: Any) -> None:
+    def report_counters(self, **figures: Any) -> None:
         """Report counters of the job; they are saved at the end of the next step or of the job."""
         plain.write(figures)
         self._told.update(figures)
@@ -93,9 +93,9 @@ class Work:
         )
         began = time.monotonic()
         with transaction.atomic():
-            self._prove()
+            self._renew_lease()
             yield step
-            self.write(
+            self.update_job_row(
                 done=step.done,
                 size=step.size,
                 cursor=plain.write(step.cursor),
@@ -105,9 +105,9 @@ class Work:
             )
         self.job.done, self.job.size = step.done, step.size
         self.cursor = step.cursor
-        self._make_room(time.monotonic() - began)
+        self._yield_to_other_writers(time.monotonic() - began)
 
-    def _make_room(self, held: float) -> None:
+    def _yield_to_other_writers(self, held: float) -> None:
         """Pause between steps on SQLite, so that a page that needs to write does not wait for the whole job."""
         self._held += held
         if connection.vendor == "sqlite" and self._held >= HELD:
@@ -131,20 +131,20 @@ class Work:
         if self._stopping():
             raise Stopped
         over = threading.Event()
-        pulse = threading.Thread(target=self._beat, args=(over,), name="lease", daemon=True)
-        self._prove()
+        pulse = threading.Thread(target=self._run_lease_heartbeat, args=(over,), name="lease", daemon=True)
+        self._renew_lease()
         pulse.start()
         try:
             yield
         finally:
             over.set()
             pulse.join()
-        self._prove()
+        self._renew_lease()
 
-    def _beat(self, over: threading.Event) -> None:
+    def _run_lease_heartbeat(self, over: threading.Event) -> None:
         while not over.wait(self._lease.total_seconds() / 4):
             try:
-                self._prove()
+                self._renew_lease()
             except LostLease:
                 break  # the block hears of it at its end
             except Error:
@@ -152,10 +152,10 @@ class Work:
                 connections.close_all()
         connections.close_all()
 
-    def _prove(self) -> None:
-        self.write(lease_until=self._clock() + self._lease)
+    def _renew_lease(self) -> None:
+        self.update_job_row(lease_until=self._clock() + self._lease)
 
-    def write(self, **columns: Any) -> None:
+    def update_job_row(self, **columns: Any) -> None:
         """Update the job's row, provided that this worker still holds the lease.
 
         Raises

@@ -46,7 +46,7 @@ class MeetingsConfig(AppConfig):
         arrangements.register()
         owed.register()
         came = Attendance.objects.values_list("person", flat=True)
-        taking_part.register("meetings", lambda span: came.filter(**span.during("came_at")))
+        taking_part.register("meetings", lambda span: came.filter(**span.build_range_lookups("came_at")))
         bookings.register("meetings", booked)
         events.subscribe(events.MeetingWanted, on_meeting_wanted)
         appointments.register(styles.MEETING)

@@ -48,7 +48,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
         if is_closed(room, local_day(starts)):
             text = f"“{title}”原定的{room.name}停用了。请先别去，社区定好地方再通知您。"
             obstacle = Obstacle(Cause.ROOM_CLOSED, Wording(text, Short(f"{room.name}停用了，请先别去", title=title)))
-        elif history.has_lost(
+        elif history.is_now_outside_hours(
             room, starts, starts + timedelta(hours=meeting.hours), arranged_at=meeting.thread.opened_at
         ):
             obstacle = watching.warn_of_hours(title, room.name)

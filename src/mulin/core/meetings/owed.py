@@ -24,7 +24,7 @@ def _list_outdated_rolls(viewer: Viewer, _now: datetime) -> QuerySet[Meeting]:
     # Owners, members of a collective and party members stay entitled after moving away.
     moved = Q(person__in=roll.exclude(capacity__in=OUTLAST_A_MOVE).values("person"))
     first = Departure.objects.filter(died | moved).order_by("noted_at").values("noted_at")[:1]
-    rows = Meeting.objects.filter(viewer.scope(VERB), state__in=COMING)
+    rows = Meeting.objects.filter(viewer.build_scope_filter(VERB), state__in=COMING)
     return rows.annotate(gone_at=Subquery(first)).filter(gone_at__isnull=False)
 
 

@@ -13,7 +13,7 @@ class ListedPolicy:
     """Policy for a meeting's roll: organisers see all of it, others only the names published with consent."""
 
     def visible(self, rows: QuerySet[Listed], viewer: Viewer, purpose: str) -> QuerySet[Listed]:  # noqa: ARG002
-        return rows.filter(Q(named=True) | viewer.scope("meeting.call", "meeting__place_path"))
+        return rows.filter(Q(named=True) | viewer.build_scope_filter("meeting.call", "meeting__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Listed) -> bool:
         """Allow anybody to read a published name, and the meeting's organisers to do anything."""
@@ -28,7 +28,7 @@ class InvitationPolicy:
         if purpose != "answer" or viewer.can("meeting.call", ""):
             return rows
         hers = Q(unit__uuid__in=viewer.groups) | Q(office__group__uuid__in=viewer.groups)
-        return rows.filter(hers | viewer.scope("meeting.call", "meeting__place_path"))
+        return rows.filter(hers | viewer.build_scope_filter("meeting.call", "meeting__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Invitation) -> bool:
         """Allow anybody to read an invitation, and anything else only to those who may answer it."""

@@ -106,7 +106,7 @@ def project(writer: Writer, meeting: Meeting, state: rules.Meeting) -> None:
     }
     news = {name: value for name, value in face.items() if getattr(thread, name) != value}
     if news or thread.changed_at != writer.now:
-        writer.face(thread, **news)
+        writer.update_thread(thread, **news)
 
 
 def _uuid(row: Any) -> str:

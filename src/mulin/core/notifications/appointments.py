@@ -131,7 +131,7 @@ class _Account:
         self.waiting: list[Notification] = []
         self.changed = False
 
-    def read(self, row: Notification) -> None:
+    def absorb_message(self, row: Notification) -> None:
         """Merge one of the recipient's stored messages into this state; call it oldest first."""
         if row.outcome in HEARD:
             self.heard |= {key: date.holds for key, date in _load_dates(row).items()}
@@ -143,7 +143,7 @@ class _Account:
                 date = _add_known(stored, self.dates[key].known if key in self.dates else ())  # two merged records
                 self.dates[key] = _add_known(date, [date.holds]) if may_have_arrived else date
 
-    def apply(self, change: Change, now: datetime) -> None:
+    def apply_date_change(self, change: Change, now: datetime) -> None:
         """Give one date its new value, keeping every value that the recipient may still believe."""
         date = self.dates.get(change.key) or Difference((change.before,), change.before)
         if self.subject.style.agreed and not any(slot and slot.over_at > now for slot in date.known):
@@ -156,7 +156,7 @@ class _Account:
         self.dates[change.key] = replace(date, holds=change.after, why=change.why, back=back)
         self.changed = True
 
-    def build(self, now: datetime) -> Notification:
+    def build_message(self, now: datetime) -> Notification:
         """Return the recipient's new message; one with nothing to say is created lapsed, only to store the dates."""
         wording, subject = _word(self.subject, self.dates, now), self.subject
         ahead = [slot for date in self.dates.values() for slot in date.slots if slot.over_at > now]
@@ -189,7 +189,7 @@ def _open_accounts(notices: Sequence[Notice], references: Collection[str]) -> di
     rows = _about(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
     for row in rows.select_for_update(of=("self",)):
         key = (row.about, row.person_id or row.number)
-        accounts.setdefault(key, _Account(_draft_of(row), row.app, _load_subject(row))).read(row)
+        accounts.setdefault(key, _Account(_draft_of(row), row.app, _load_subject(row))).absorb_message(row)
     return accounts
 
 
@@ -197,7 +197,7 @@ def _save_accounts(accounts: Iterable[_Account], now: datetime) -> list[Notifica
     changed = [one for one in accounts if one.changed]
     if replaced := [row.pk for one in changed for row in one.waiting]:
         Notification.objects.filter(pk__in=replaced).update(done_at=now, outcome=LAPSED)
-    messages = [(one, one.build(now)) for one in changed]
+    messages = [(one, one.build_message(now)) for one in changed]
     return actions.put_down([(one.draft, row) for one, row in messages if row.text or one.waiting], now)
 
 
@@ -222,12 +222,12 @@ def announce(
     for one in notices:
         if (one.account, one.change) not in done:
             done.add((one.account, one.change))
-            accounts[one.account].apply(one.change, now)
+            accounts[one.account].apply_date_change(one.change, now)
     for subject, change in bystanders:
         for key, account in accounts.items():
             if key[0] == subject.about and change.key in account.dates and (key, change) not in done:
                 account.subject = subject
-                account.apply(change, now)
+                account.apply_date_change(change, now)
     for one in notices:
         # Whoever made the change knows it already.
         if one.draft.person and str(one.draft.person.uuid) == by.person:

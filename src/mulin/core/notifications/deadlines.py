@@ -44,9 +44,9 @@ def compute_deadline(
     open_days, told_on = open_days or OpenDays(), local_day(told_at)
     day = told_on + timedelta(days=allowance.days)
     if rung and allowance.working_days:
-        day = max(day, open_days.calendar.after(told_on, allowance.working_days))
+        day = max(day, open_days.calendar.add_working_days(told_on, allowance.working_days))
     if place is not None:
-        day = open_days.find_next(place, day) or day
+        day = open_days.find_next_open_day(place, day) or day
     end = end_of(day)
     if allowance.hourly:
         # The time of day of the notification, rounded up to a full hour.

@@ -22,7 +22,7 @@ def register_withheld_notifications(app: str, condition: Callable[[Viewer], Q]) 
 
 def worked_by(viewer: Viewer) -> Q:
     """Return a filter for the notifications that the viewer delivers as a worker."""
-    return Q(viewer.scope("people.edit"), not_withheld(viewer))
+    return Q(viewer.build_scope_filter("people.edit"), not_withheld(viewer))
 
 
 def not_withheld(viewer: Viewer) -> Q:
@@ -35,7 +35,7 @@ class NotificationPolicy:
 
     def visible(self, rows: QuerySet[Notification], viewer: Viewer, purpose: str) -> QuerySet[Notification]:  # noqa: ARG002
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.scope("people.edit")).filter(not_withheld(viewer))
+        return rows.filter(own | viewer.build_scope_filter("people.edit")).filter(not_withheld(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Notification) -> bool:
         """Allow reading any visible notification, and other actions only to the workers of its place."""
@@ -48,7 +48,7 @@ class WishPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.scope("people.edit", "person__place_path"))
+        return rows.filter(own | viewer.build_scope_filter("people.edit", "person__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Wish | Follow) -> bool:  # noqa: ARG002
         """Allow the resident, or a worker of the resident's place, to do anything with the row."""

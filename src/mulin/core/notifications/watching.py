@@ -95,7 +95,7 @@ def register(watch: Watch) -> None:
             title=watch.title,
             verb=watch.verb,
             rows=lambda viewer, _now: Setback.objects.filter(
-                viewer.scope(watch.verb), watch=watch.name, handled_at=None
+                viewer.build_scope_filter(watch.verb), watch=watch.name, handled_at=None
             ),
             day="due_on",
             text=Concat("cause", Value(" "), "title", output_field=TextField()),
@@ -119,7 +119,7 @@ class SetbackPolicy:
     def visible(self, rows: QuerySet[Setback], viewer: Viewer, purpose: str) -> QuerySet[Setback]:  # noqa: ARG002
         hers = Q(pk__in=[])
         for watch in _watches.values():
-            hers |= Q(viewer.scope(watch.verb), watch=watch.name)
+            hers |= Q(viewer.build_scope_filter(watch.verb), watch=watch.name)
         return rows.filter(hers)
 
     def may(self, viewer: Viewer, verb: str, row: Setback) -> bool:  # noqa: ARG002

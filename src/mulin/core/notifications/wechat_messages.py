@@ -64,7 +64,7 @@ class Envelope:
     token: str = field(repr=False)
     aes_key: str = field(default="", repr=False)
 
-    def verify(self, query: Mapping[str, str], now: datetime, encrypted: str | None = None) -> None:
+    def verify_signature(self, query: Mapping[str, str], now: datetime, encrypted: str | None = None) -> None:
         """Raise BadSignatureError unless WeChat recently signed the URL or the encrypted body."""
         timestamp, nonce = query.get("timestamp", ""), query.get("nonce", "")
         given = query.get("signature" if encrypted is None else "msg_signature", "")
@@ -72,15 +72,15 @@ class Envelope:
         if not (fresh and constant_time_compare(given, sign(self.token, timestamp, nonce, encrypted or ""))):
             raise BadSignatureError
 
-    def read(self, query: Mapping[str, str], body: bytes, now: datetime) -> dict[str, str]:
+    def read_signed_message(self, query: Mapping[str, str], body: bytes, now: datetime) -> dict[str, str]:
         """Verify a WeChat request and return its message's fields."""
         if not self.aes_key:
-            self.verify(query, now)
+            self.verify_signature(query, now)
             return parse_xml(body)
         encrypted = parse_xml(body).get("Encrypt")
         if not encrypted:
             raise BadSignatureError
-        self.verify(query, now, encrypted)
+        self.verify_signature(query, now, encrypted)
         return parse_xml(self.decrypt(encrypted))
 
     def write_reply(self, to: Mapping[str, str], text: str, now: datetime) -> bytes:

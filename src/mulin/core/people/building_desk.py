@@ -57,7 +57,7 @@ class DoorCell:
 
 
 def _get_place(viewer: Viewer, uuid: UUID, kind: Kind) -> Place:
-    rows = Place.objects.filter(viewer.scope("people.read", "path"), kind=kind).select_related("parent")
+    rows = Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=kind).select_related("parent")
     return gate.get(rows, viewer, "read", uuid=uuid)
 
 
@@ -108,7 +108,7 @@ def _count_marks(building: Place, people: list[Person], badges: dict[int, list[B
     here = Selection((Condition("building", (building.path,)),))
     own = (person for person in people if person.place_path.startswith(building.path))
     counts = Counter(badge for person in own for badge in badges.get(person.pk, []))
-    return [(badge, number, here.narrow(badge.condition).url) for badge, number in sorted(counts.items())]
+    return [(badge, number, here.with_conditions(badge.condition).url) for badge, number in sorted(counts.items())]
 
 
 def _lay_out(building: Place, cells: list[DoorCell]) -> dict[str, Any]:
@@ -156,8 +156,10 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
     people = list({person.pk: person for household in residents.values() for person in household}.values())
     badges, by_marks = list_badges(people, viewer, now), request.GET.get("by") == "marks"
     cells = _add_marks(cells, badges, coloured=by_marks)
-    grid = GridMap().find(building.path)
-    siblings = Place.objects.filter(viewer.scope("people.read", "path"), parent=building.parent, kind=Kind.BUILDING)
+    grid = GridMap().find_grid(building.path)
+    siblings = Place.objects.filter(
+        viewer.build_scope_filter("people.read", "path"), parent=building.parent, kind=Kind.BUILDING
+    )
     context = {
         **_lay_out(building, cells),
         "building": building,

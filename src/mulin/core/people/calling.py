@@ -20,7 +20,7 @@ def may_call(viewer: Viewer, person: Person) -> bool:
     """Return whether the viewer may edit residents at the person's home or second home."""
     if viewer.can("people.edit", person.place_path):
         return True
-    return queries.second_homes(person).filter(viewer.scope("people.edit", "path")).exists()
+    return queries.second_homes(person).filter(viewer.build_scope_filter("people.edit", "path")).exists()
 
 
 def reveal_phone(person: Person, viewer: Viewer, now: datetime) -> str:

@@ -28,35 +28,35 @@ class Candidates:
         if door := door_of(one.path):
             self._behind.setdefault(door, []).append(one)
             if door in self._unlisted:
-                self._note(door, len(self._behind[door]) - 1)
+                self._index_unlisted_person(door, len(self._behind[door]) - 1)
 
-    def behind(self, door: str) -> Sequence[Known]:
+    def list_at_door(self, door: str) -> Sequence[Known]:
         """Return the people at a door, in the order they were added."""
         return self._behind.get(door, ())
 
-    def numbered(self, number: str) -> Sequence[Known]:
+    def list_by_number(self, number: str) -> Sequence[Known]:
         """Return the people who have this list number."""
         return self._found.get(number, ())
 
-    def of(self, said: Said) -> list[Known]:
+    def list_candidates(self, said: Said) -> list[Known]:
         """Return the people an imported row may match: namesakes first, then people of another name."""
         found = [one for key in keys(said) for one in self._found.get(key, ())]
         namesakes = [one for one in found if one.name == said.name]
-        return list(dict.fromkeys((*namesakes, *self._housemates(said), *found)))
+        return list(dict.fromkeys((*namesakes, *self._list_similar_housemates(said), *found)))
 
-    def _housemates(self, said: Said) -> list[Known]:
-        door, there = said.path, self.behind(said.path)
+    def _list_similar_housemates(self, said: Said) -> list[Known]:
+        door, there = said.path, self.list_at_door(said.path)
         if there and door not in self._unlisted:
             self._unlisted[door] = {}
             for position in range(len(there)):
-                self._note(door, position)
+                self._index_unlisted_person(door, position)
         index = self._unlisted.get(door)
         if not index:
             return []
         positions = {position for likeness in _likenesses(said) for position in index.get(likeness, ())}
         return [there[position] for position in sorted(positions)]
 
-    def _note(self, door: str, position: int) -> None:
+    def _index_unlisted_person(self, door: str, position: int) -> None:
         one = self._behind[door][position]
         if not self._listed.has_name(one):
             for likeness in _likenesses(one):

@@ -45,5 +45,5 @@ def get_home_url(place: Place) -> str:
 
 def build_visit_link(place: Place) -> Link:
     """Return the link to record a visit (记走访), with the community and door filled in."""
-    where = {"community": community_path(place.path), "door": Doors().written(place)}
+    where = {"community": community_path(place.path), "door": Doors().format_address(place)}
     return Link(_("记走访"), reverse("diary:note", query=where), "pencil-line")

@@ -58,8 +58,10 @@ def add(request: Request) -> HttpResponse:
     viewer, mine = request.viewer, communities_for(request.viewer, "people.edit")
     subject = Subject(title=_("居民档案"), url=reverse("people:list"))
     asked = as_uuid(request.GET.get("at", ""))
-    at = Place.objects.filter(viewer.scope("people.edit", "path"), uuid=asked).first() if asked else None
-    initial = {"community": community_of(at.path), "door": Doors().written(at)} if at else {"community": mine.first()}
+    at = Place.objects.filter(viewer.build_scope_filter("people.edit", "path"), uuid=asked).first() if asked else None
+    initial = (
+        {"community": community_of(at.path), "door": Doors().format_address(at)} if at else {"community": mine.first()}
+    )
 
     def run(form: NewPersonForm) -> HttpResponse:
         data, place = form.cleaned_data, _read_home(form, viewer)

@@ -44,7 +44,7 @@ def doubles(viewer: Viewer) -> list[tuple[Person, Person]]:
 
 def _pairs_by_number(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
     """Yield pairs of records that have the same identity number, whatever their names."""
-    mine = (viewer.scope(verb, "person__place_path") for verb in (SENSITIVE, "people.edit"))
+    mine = (viewer.build_scope_filter(verb, "person__place_path") for verb in (SENSITIVE, "people.edit"))
     rows = IdentityNumber.objects.filter(*mine, person__merged_into=None)
     # Equal keyed hashes mean equal numbers, so nothing has to be decrypted.
     shared = rows.filter(Exists(IdentityNumber.objects.filter(mac=OuterRef("mac")).exclude(pk=OuterRef("pk"))))
@@ -67,7 +67,11 @@ def _without_two_numbers(pairs: list[tuple[int, int, int]]) -> list[tuple[int, i
 def _pairs(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
     same = Q(birth_year=OuterRef("birth_year")) | Q(phone=OuterRef("phone")) & ~Q(phone="")
     others = Person.objects.filter(same, name_key=OuterRef("name_key")).exclude(pk=OuterRef("pk"))
-    found = Person.objects.filter(viewer.scope("people.edit")).filter(Exists(others)).order_by("name_key", "pk")
+    found = (
+        Person.objects.filter(viewer.build_scope_filter("people.edit"))
+        .filter(Exists(others))
+        .order_by("name_key", "pk")
+    )
     rows = found.values_list("name_key", "pk", "birth_year", "phone", "place", "place__kind")
     for _name, people in groupby((_Record(*row) for row in rows), key=lambda record: record.name):
         for one, other in combinations(people, 2):

@@ -39,7 +39,9 @@ def match_numbers(numbers: Iterable[str], *, viewer: Viewer) -> dict[str, list[i
     """
     keys = encryption.list_keys()
     hashes = {key.hash(number): number for number in numbers for key in keys}
-    rows = IdentityNumber.objects.filter(viewer.scope(SENSITIVE, "person__place_path"), person__merged_into=None)
+    rows = IdentityNumber.objects.filter(
+        viewer.build_scope_filter(SENSITIVE, "person__place_path"), person__merged_into=None
+    )
     found = defaultdict(list)
     for some in in_batches(list(hashes)):
         for mac, person in rows.filter(mac__in=some).order_by("person").values_list("mac", "person"):

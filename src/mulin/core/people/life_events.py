@@ -118,21 +118,21 @@ class Departing:
     news: list[tuple[list[Person], str, str, str]] = field(default_factory=list)
     vacancies: list[Vacancy] = field(default_factory=list)
 
-    def change(self, rows: QuerySet[Any], **values: Any) -> None:
+    def update_rows(self, rows: QuerySet[Any], **values: Any) -> None:
         """Update rows and record their old values, which an undo restores unless they changed again."""
         merging.change(self.steps, rows, values)
 
-    def remember(self, note: Any) -> None:
+    def add_undo_note(self, note: Any) -> None:
         """Store keys and states, as JSON and without names, for the app's own undo handler."""
         self.notes.append(note)
 
-    def tell(self, people: Iterable[Person], text: str, *, undone: str, subject: str = "") -> None:
+    def notify_affected(self, people: Iterable[Person], text: str, *, undone: str, subject: str = "") -> None:
         """Notify people affected by the departure, without naming who left; `undone` is sent after an undo."""
         others = {one.pk: one for one in people if one.pk != self.person.pk}
         if others and not self.quiet:
             self.news.append((list(others.values()), text, undone, subject))
 
-    def ask_successor(
+    def open_vacancy(
         self,
         subject: str,
         title: str,
@@ -166,7 +166,7 @@ class Undoing:
     mistake: bool = True
     replaced: set[str] = field(default_factory=set)
 
-    def leave_out(self, rows: QuerySet[Any]) -> None:
+    def exclude_from_restore(self, rows: QuerySet[Any]) -> None:
         """Exclude these rows from being restored."""
         for label, _name, _new, changed in self.steps:
             if label == stored_label(rows.model):
@@ -178,7 +178,7 @@ class Undoing:
         """Restore the rows that the departure handler updated; the default for an app without an `undo`."""
         merging.undo(self.steps)
 
-    def say(self, sentence: str) -> None:
+    def add_warning(self, sentence: str) -> None:
         """Add a warning for the worker about something that could not be restored."""
         self.said.append(sentence)
 

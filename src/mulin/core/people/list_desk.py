@@ -101,7 +101,7 @@ def _build_change_column(heading: str, label: str, url_name: str, viewer: Viewer
 
 
 def _build_bulk(viewer: Viewer) -> dict[str, BulkAction]:
-    if not viewer.can_somewhere("care.work") or not get_switches().offers("care:new_round", viewer):
+    if not viewer.can_somewhere("care.work") or not get_switches().is_enabled_for("care:new_round", viewer):
         return {}
     return {
         kind: BulkAction(label, href=reverse("care:new_round", args=[kind]), icon=icon)

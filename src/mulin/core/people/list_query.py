@@ -73,7 +73,7 @@ class ResidentQuery:
         others = [one for one in self.result.conditions if one.fact.key != GRID or set(one.values) - set(ticked)]
         return replace(self.result, conditions=others).people
 
-    def _search(self, rows: QuerySet[Person], text: str) -> QuerySet[Person]:
+    def _filter_by_search_text(self, rows: QuerySet[Person], text: str) -> QuerySet[Person]:
         gone = self.selection.day is not None or any(one.key == STATE for one in self.selection.conditions)
         return rows.filter(pk__in=queries.search(text, viewer=self.viewer, gone=gone).order_by().values("pk"))
 
@@ -88,9 +88,9 @@ class ResidentQuery:
         if result is None or not FilterForm(self.request.GET, self.filters).is_valid():
             return 0
         text = self.request.GET.get("q", "").strip()
-        return (self._search(result.uncounted, text) if text else result.uncounted).count()
+        return (self._filter_by_search_text(result.uncounted, text) if text else result.uncounted).count()
 
-    def _describe(self, condition: Condition) -> tuple[Text, str]:
+    def _describe_condition(self, condition: Condition) -> tuple[Text, str]:
         """Return a condition's label and value text; the text is empty if the viewer cannot use it."""
         fact = self._facts.get(condition.key)
         try:
@@ -107,21 +107,21 @@ class ResidentQuery:
     def _build_filter(self, key: str, offered: Iterable[str] = ()) -> ChoiceFilter:
         """Build a filter with the offered values and any other valid values in the URL."""
         values = dict.fromkeys([*offered, *self.request.GET.getlist(key)])
-        words = {value: self._describe(Condition(key, (value,)))[1] for value in values}
-        label = self._describe(Condition(key, ()))[0]
+        words = {value: self._describe_condition(Condition(key, (value,)))[1] for value in values}
+        label = self._describe_condition(Condition(key, ()))[0]
         return ChoiceFilter(key, label, [(value, text) for value, text in words.items() if text], apply=_keep)
 
     def _build_standard_filter(self, key: str) -> ChoiceFilter:
         criterion = self._facts[key].criterion
-        offered = self.reading.share(list_kinds) if key == MARK else criterion.offered if criterion else ()
+        offered = self.reading.load_once(list_kinds) if key == MARK else criterion.offered if criterion else ()
         return self._build_filter(key, offered)
 
-    def _build_further_filter(self) -> ChoiceFilter:
+    def _build_also_filter(self) -> ChoiceFilter:
         """Build the "and also" (并且) filter, whose marks must all hold; within other filters any tick suffices."""
         ticked = set(self.request.GET.getlist(MARK)) - {""}
-        marks = [f"{MARK}:{code}" for code in self.reading.share(list_kinds) if ticked and code not in ticked]
+        marks = [f"{MARK}:{code}" for code in self.reading.load_once(list_kinds) if ticked and code not in ticked]
         texts = dict.fromkeys([*marks, *self.request.GET.getlist(ALSO)])
-        described = {text: self._describe(Condition.from_text(text)) for text in texts}
+        described = {text: self._describe_condition(Condition.from_text(text)) for text in texts}
         choices = [
             (text, words if text.startswith(f"{MARK}:") else f"{label} {words}")
             for text, (label, words) in described.items()
@@ -135,15 +135,17 @@ class ResidentQuery:
         homes = asked.getlist("community") or [place.path for place in communities_for(viewer, READ)]
         chosen = Q(path__in=[path for path in asked.getlist("building") if "\0" not in path])
         wanted = chosen | Q(path__startswith=homes[0]) if len(homes) == 1 and "\0" not in homes[0] else chosen
-        rows = Place.objects.filter(viewer.scope(READ, "path"), wanted, kind=Kind.BUILDING).select_related("parent")
+        rows = Place.objects.filter(viewer.build_scope_filter(READ, "path"), wanted, kind=Kind.BUILDING).select_related(
+            "parent"
+        )
         buildings = sorted(rows, key=lambda place: as_walked(place.path))
         apart = len({place.parent_id for place in buildings}) > 1
         choices = [(one.path, f"{one.parent} {one.title}" if apart and one.parent else one.title) for one in buildings]
         return ChoiceFilter("building", _("楼栋"), choices, apply=_keep)
 
-    def _word_day(self, values: dict[str, Any]) -> str:
+    def _describe_age_and_date(self, values: dict[str, Any]) -> str:
         ends = values[AGE_FROM], values[AGE_TO]
-        words = [] if ends == (None, None) else [self._describe(Condition.between("age", *ends))[1]]
+        words = [] if ends == (None, None) else [self._describe_condition(Condition.between("age", *ends))[1]]
         words += [_("算到 %(day)s") % {"day": values[DAY]}] if values[DAY] else []
         return _("、").join(words)
 
@@ -152,14 +154,14 @@ class ResidentQuery:
         """The list's filters, plus one for each other fact named in the URL (as in a count's link)."""
         grid = self.grids.build_filter()
         standard = [self._build_standard_filter(key) for key in AFTER_DAY]
-        standard.insert(AFTER_DAY.index(MARK) + 1, self._build_further_filter())
+        standard.insert(AFTER_DAY.index(MARK) + 1, self._build_also_filter())
         found: list[Filter] = [
-            SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._search),
+            SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
             *(replace(one, apply=_keep) for one in build_compound_filters(self.viewer, READ)),
             replace(grid, apply=_keep, count=None) if self.selection.uncounted else grid,
             self._build_building_filter(),
             *map(self._build_standard_filter, BEFORE_DAY),
-            FieldsFilter(_("指定年龄和日期"), _build_day_fields, self._word_day),
+            FieldsFilter(_("指定年龄和日期"), _build_day_fields, self._describe_age_and_date),
             *standard,
         ]
         taken = {name for one in found for name in one.build_fields()}

@@ -49,7 +49,7 @@ class ProposalForm(forms.Form):
     def __init__(self, *args: Any, viewer: Viewer, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         places = Place.objects.filter(kind__in=(Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE))
-        self.fields["place"].queryset = places.filter(viewer.scope(SENSITIVE, "path")).order_by("path")  # type: ignore[attr-defined]
+        self.fields["place"].queryset = places.filter(viewer.build_scope_filter(SENSITIVE, "path")).order_by("path")  # type: ignore[attr-defined]
 
 
 def _describe_state(kind: MarkKind) -> str:
@@ -62,7 +62,7 @@ def _describe_state(kind: MarkKind) -> str:
 def list_mark_kinds(request: Request) -> HttpResponse:
     """List the mark kinds in use or proposed in the viewer's places, with a form to propose another."""
     viewer = request.viewer
-    own = MarkKind.objects.filter(viewer.scope(SENSITIVE)).order_by("pk")
+    own = MarkKind.objects.filter(viewer.build_scope_filter(SENSITIVE)).order_by("pk")
     kinds = {kind.code: kind for kind in (*list_kinds(viewer), *gate.visible(own, viewer, "list"))}.values()
     places = {one.path: one.title for one in Place.objects.filter(path__in={kind.place_path for kind in kinds})}
 

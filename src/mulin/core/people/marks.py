@@ -27,7 +27,7 @@ def read_marks(
     found: dict[int, dict[str, Mark]] = {person.pk: {} for person in allowed}
     for some in in_batches(list(found)):
         for mark in (
-            Mark.objects.in_use().holding(on or local_day(now)).filter(person__in=some).order_by("checked_on", "pk")
+            Mark.objects.in_use().in_force_on(on or local_day(now)).filter(person__in=some).order_by("checked_on", "pk")
         ):
             found[mark.person_id][mark.kind] = mark
     return found
@@ -38,7 +38,7 @@ def has_mark(*kinds: str, viewer: Viewer, on: date, person: str = "pk") -> Exist
 
     A list filtered by it tells who has the mark, so log the people shown with `read_marks`.
     """
-    rows = Mark.objects.holding(on).filter(viewer.scope(SENSITIVE, "person__place_path"))
+    rows = Mark.objects.holding(on).filter(viewer.build_scope_filter(SENSITIVE, "person__place_path"))
     return Exists(rows.filter(person=OuterRef(person), kind__in=kinds))
 
 

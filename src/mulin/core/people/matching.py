@@ -98,19 +98,19 @@ class Listed:
         if door_of(said.path) and said.phone:
             self._phones[said.name, said.path].add(said.phone)
 
-    def alone(self, said: Said) -> bool:
+    def is_only_row_of_name(self, said: Said) -> bool:
         """Return whether no other row with this name gives different values."""
         return len(self._of.get(keys(said)[0], ())) < 2
 
-    def twice(self, said: Said) -> bool:
+    def is_repeated_row(self, said: Said) -> bool:
         """Return whether another row is identical: the same person twice, or two it cannot tell apart."""
         return self._rows[_without_count(said)] > 1
 
-    def shares(self, said: Said) -> bool:
+    def has_namesake_of_other_year(self, said: Said) -> bool:
         """Return whether a namesake with another birth year shares this row's door or telephone."""
         return any(len(self._years.get((said.name, fact), ())) > 1 for fact in (door_of(said.path), said.phone) if fact)
 
-    def shares_door(self, said: Said) -> bool:
+    def has_namesake_at_door(self, said: Said) -> bool:
         """Return whether a namesake with another telephone shares this row's door."""
         return len(self._phones.get((said.name, door_of(said.path)), ())) > 1
 
@@ -118,7 +118,7 @@ class Listed:
         """Return whether the list has a row with this person's name in the same community."""
         return community_path(one.path) + one.name in self.names
 
-    def has(self, one: Known, said: Said) -> bool:
+    def has_other_row_for(self, one: Known, said: Said) -> bool:
         """Return whether a row other than this one describes the registered person."""
         if one.name != said.name:
             return self.has_name(one)
@@ -214,7 +214,7 @@ def _match(said: Said, known: Iterable[Known], listed: Listed) -> Answer:
         return Answer(sure[0].one) if len(sure) == 1 else _one_of(_best(sure))
     if not likely and not asked:
         return Answer()
-    alone = listed.alone(said)
+    alone = listed.is_only_row_of_name(said)
     agreeing = [fit for fit in likely if fit.weight > 0]
     numbered = [fit for fit in likely if alone and said.number and fit.one.number == said.number]
     return _choose(said, _best(agreeing) or numbered or likely, asked, alone=alone)
@@ -257,12 +257,12 @@ def _verdict(said: Said, one: Known, facts: _Facts, listed: Listed) -> bool | Wh
     """Judge whether a registered person is the one in a row, taking the list's other rows into account."""
     verdict = _one_name(said, one, facts) if one.name == said.name else _other_name(said, one, facts)
     if verdict is True:
-        if facts.weight <= 0 and listed.has(one, said):  # her door here, her telephone in another row
+        if facts.weight <= 0 and listed.has_other_row_for(one, said):  # her door here, her telephone in another row
             return Why.PHONE if facts.phone < 0 else Why.MOVED
-        either = listed.shares(said) or (facts.phone <= 0 and listed.shares_door(said))
+        either = listed.has_namesake_of_other_year(said) or (facts.phone <= 0 and listed.has_namesake_at_door(said))
         return Why.SEVERAL if facts.year == 0 and either else True
     came_back = verdict is Why.LEFT and facts.phone > 0  # whoever has her name at her old door now is another
-    if verdict is None or (listed.has(one, said) and not came_back):
+    if verdict is None or (listed.has_other_row_for(one, said) and not came_back):
         return None
     return False if verdict is Why.PHONE and listed.bare else verdict
 

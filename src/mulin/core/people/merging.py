@@ -44,11 +44,11 @@ class Merging:
     said: list[str] = field(default_factory=list)  # what could not be put back, for the worker
     spared: set[tuple[type[Model], int]] = field(default_factory=set)
 
-    def change(self, rows: QuerySet[Any], **values: Any) -> None:
+    def update_rows(self, rows: QuerySet[Any], **values: Any) -> None:
         """Update rows and record their old values; a row that the database refuses is left unchanged."""
         change(self.steps, rows, values)
 
-    def spare(self, row: Model) -> None:
+    def exclude_from_move(self, row: Model) -> None:
         """Leave a row with the record that is merged away."""
         self.spared.add((type(row), row.pk))
 
@@ -131,10 +131,12 @@ def carry_over(merging: Merging) -> None:
             model, column = _named(name)
             spared = [key for kind, key in merging.spared if kind is model]
             rows = _every(model).filter(**{column: merging.other.pk}).exclude(pk__in=spared)
-            merging.change(rows, **{column: merging.kept})
+            merging.update_rows(rows, **{column: merging.kept})
         for name in part.names:
             model, column = _named(name)
-            merging.change(_every(model).filter(**{column: merging.other.uuid}), **{column: str(merging.kept.uuid)})
+            merging.update_rows(
+                _every(model).filter(**{column: merging.other.uuid}), **{column: str(merging.kept.uuid)}
+            )
     for part in parts():
         if part.joined is not None:
             part.joined(merging)

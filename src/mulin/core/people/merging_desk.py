@@ -157,10 +157,14 @@ def _serve_candidates(request: Request, person: Person) -> HttpResponse:
 
 def _find_candidates(person: Person, words: str, viewer: Viewer) -> list[Person]:
     """Return the other records that match a typed name, door, card or telephone."""
-    mine = Person.with_guests.filter(viewer.scope("people.edit")).exclude(pk=person.pk)
+    mine = Person.with_guests.filter(viewer.build_scope_filter("people.edit")).exclude(pk=person.pk)
     number = digits(words)
     called = mine.filter(phone__in={words.strip(), number}) if len(number) >= SHORTEST else mine.none()
-    rows = queries.search(words, viewer=viewer, gone=True).filter(viewer.scope("people.edit")).exclude(pk=person.pk)
+    rows = (
+        queries.search(words, viewer=viewer, gone=True)
+        .filter(viewer.build_scope_filter("people.edit"))
+        .exclude(pk=person.pk)
+    )
     guests = mine.filter(guest=True, name_key=name_key(words)).select_related("place").order_by("pk")
     return list(called.select_related("place").order_by("pk")[:FOUND]) or [*rows[:FOUND], *guests[:FOUND]]
 

@@ -20,13 +20,13 @@ from mulin.core.records import owed
 def _open(viewer: Viewer, _now: datetime) -> QuerySet[DataRequest]:
     """Return the open data requests a viewer must answer; erasures only with the permission to erase."""
     rows = gate.visible(DataRequest.objects.filter(state=DataRequest.State.OPEN), viewer, "list")
-    rows = rows.filter(viewer.scope("people.edit"))
-    return rows.exclude(kind=DataRequest.Kind.ERASURE) | rows.filter(viewer.scope("people.erase"))
+    rows = rows.filter(viewer.build_scope_filter("people.edit"))
+    return rows.exclude(kind=DataRequest.Kind.ERASURE) | rows.filter(viewer.build_scope_filter("people.erase"))
 
 
 def _list_proposals(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
     rows = gate.visible(MarkKind.objects.filter(approved_at=None, retired_at=None), viewer, "list")
-    return rows.filter(viewer.scope(APPROVE)).exclude(proposed_by=viewer.ref)
+    return rows.filter(viewer.build_scope_filter(APPROVE)).exclude(proposed_by=viewer.ref)
 
 
 def register() -> None:
@@ -65,7 +65,7 @@ def register() -> None:
             name="people.guest",
             title=_("核实来宾是不是同名的居民"),
             verb="people.edit",
-            rows=lambda viewer, _now: guests.list_possible_residents().filter(viewer.scope("people.edit")),
+            rows=lambda viewer, _now: guests.list_possible_residents().filter(viewer.build_scope_filter("people.edit")),
             day="added_at",
             due=lambda day: day + timedelta(days=3),
             text="place__name",

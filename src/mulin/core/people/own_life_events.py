@@ -34,15 +34,15 @@ def _end_delegations(work: Departing) -> None:
         last = max(
             row.starts_on, work.day - timedelta(days=1), local_day(given["at"]) if given["at"] else row.starts_on
         )
-        work.change(Delegation.objects.filter(pk=row.pk), ends_on=last)
+        work.update_rows(Delegation.objects.filter(pk=row.pk), ends_on=last)
         principal = row.principal
         if principal.left_on is None:
-            work.tell(
+            work.notify_affected(
                 [principal],
                 "您委托的人不能再替您办事了。要另请一位，请告诉社区。",
                 undone="先前通知错了：您的委托照旧有效。",
             )
-            work.ask_successor(
+            work.open_vacancy(
                 name_proxy_vacancy(principal),
                 "委托代办的人",
                 place_path=principal.place_path,

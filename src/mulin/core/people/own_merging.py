@@ -33,8 +33,8 @@ def _keep_one_certificate(work: Merging) -> None:
     for row in rows:
         own, theirs = (latest.get((row.thread_id, person.pk)) for person in (work.kept, work.other))
         if own and theirs and row != (theirs if theirs.minutes > own.minutes else own):
-            work.spare(row)
-            work.change(Proof.objects.filter(pk=row.pk, person=work.kept), person=work.other)
+            work.exclude_from_move(row)
+            work.update_rows(Proof.objects.filter(pk=row.pk, person=work.kept), person=work.other)
 
 
 def _heed_no(work: Merging, one: Person, other: Person) -> None:
@@ -45,7 +45,7 @@ def _heed_no(work: Merging, one: Person, other: Person) -> None:
             person=other, purpose=no.purpose, subject=no.subject, withdrawn_at=None, given_at__gt=no.withdrawn_at
         )
         if not said_again.exists():
-            work.change(yes.filter(subject=no.subject), withdrawn_at=work.now)
+            work.update_rows(yes.filter(subject=no.subject), withdrawn_at=work.now)
 
 
 def _figures(person: Person) -> Iterator[Figure]:

@@ -147,7 +147,7 @@ def forget_words(row: DataRequest, *, by: Viewer, now: datetime) -> int:
     if texts:
         with writing(by=by, now=now) as writer:
             # The register is append-only: the texts are shredded, and a new entry says so.
-            writer.entry(row.thread, "redacted", {"sealed": [str(text.uuid) for text in texts]}, on_behalf_of="")
+            writer.add_entry(row.thread, "redacted", {"sealed": [str(text.uuid) for text in texts]}, on_behalf_of="")
             for text in texts:
                 sealed.shred(text, now=now)
     return len(texts)

@@ -27,18 +27,18 @@ class PersonPolicy:
 
     def visible(self, rows: QuerySet[Person], viewer: Viewer, purpose: str) -> QuerySet[Person]:  # noqa: ARG002
         own = Q(uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.scope("people.read") | self._second_home(viewer))
+        return rows.filter(own | viewer.build_scope_filter("people.read") | self._build_second_home_filter(viewer))
 
     @staticmethod
-    def _second_home(viewer: Viewer) -> Q:
-        return with_second_home(viewer.scope("people.read", "other__place_path"))
+    def _build_second_home_filter(viewer: Viewer) -> Q:
+        return with_second_home(viewer.build_scope_filter("people.read", "other__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Person) -> bool:
         """Allow reading as in `visible`; changes need people.edit, and cards card.issue, at the person's home."""
         if verb == "read":
             if str(row.uuid) == viewer.person or viewer.can("people.read", row.place_path):
                 return True
-            return Person.objects.filter(self._second_home(viewer), pk=row.pk).exists()
+            return Person.objects.filter(self._build_second_home_filter(viewer), pk=row.pk).exists()
         if verb == "card.issue":
             return viewer.can("card.issue", row.place_path)
         return viewer.can("people.edit", row.place_path)
@@ -48,7 +48,7 @@ class HouseholdPolicy:
     """Access to households: staff of their place."""
 
     def visible(self, rows: QuerySet[Household], viewer: Viewer, purpose: str) -> QuerySet[Household]:  # noqa: ARG002
-        return rows.filter(viewer.scope("people.read", "door__path"))
+        return rows.filter(viewer.build_scope_filter("people.read", "door__path"))
 
     def may(self, viewer: Viewer, verb: str, row: Household) -> bool:
         """Check people.read or people.edit at the household's door."""
@@ -63,7 +63,7 @@ class OwnPolicy:
 
     def visible(self, rows: QuerySet, viewer: Viewer, purpose: str) -> QuerySet:  # type: ignore[type-arg] # noqa: ARG002
         own = Q(**{f"{self.person}__uuid": viewer.person}) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.scope("people.read", f"{self.person}__place_path"))
+        return rows.filter(own | viewer.build_scope_filter("people.read", f"{self.person}__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Consent | Delegation) -> bool:
         """Allow the person concerned anything; staff need people.read to read and people.edit to change."""
@@ -77,7 +77,7 @@ class DataRequestPolicy:
 
     def visible(self, rows: QuerySet[DataRequest], viewer: Viewer, purpose: str) -> QuerySet[DataRequest]:  # noqa: ARG002
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.scope("people.edit"))
+        return rows.filter(own | viewer.build_scope_filter("people.edit"))
 
     def may(self, viewer: Viewer, verb: str, row: DataRequest) -> bool:
         """Allow reading as in `visible`; answering needs the named permission at the request's place."""
@@ -92,7 +92,7 @@ class ProofPolicy:
 
     def visible(self, rows: QuerySet[Proof], viewer: Viewer, purpose: str) -> QuerySet[Proof]:
         """Return the certificates the viewer manages and, except for the purpose `desk`, the viewer's own."""
-        keeping = viewer.scope("hours.keep")
+        keeping = viewer.build_scope_filter("hours.keep")
         if purpose == "desk" or not viewer.person or not keeping:
             return rows.filter(keeping)
         return rows.filter(keeping | Q(person__uuid=viewer.person))
@@ -107,7 +107,7 @@ class SensitivePolicy:
 
     def visible(self, rows: QuerySet[Mark], viewer: Viewer, purpose: str) -> QuerySet[Mark]:
         """Return the rows within the viewer's permission and, for the purpose `read`, the viewer's own."""
-        keeping = viewer.scope(SENSITIVE, "person__place_path")
+        keeping = viewer.build_scope_filter(SENSITIVE, "person__place_path")
         if purpose != "read" or not viewer.person or not keeping:
             return rows.filter(keeping)
         return rows.filter(keeping | Q(person__uuid=viewer.person))
@@ -122,7 +122,7 @@ class MarkKindPolicy:
     """Access to mark kinds: approved ones are public, proposals only for staff who manage marks there."""
 
     def visible(self, rows: QuerySet[MarkKind], viewer: Viewer, purpose: str) -> QuerySet[MarkKind]:  # noqa: ARG002
-        keeping = viewer.scope(SENSITIVE)
+        keeping = viewer.build_scope_filter(SENSITIVE)
         return rows.filter(keeping | Q(approved_at__isnull=False)) if keeping else rows
 
     def may(self, viewer: Viewer, verb: str, row: MarkKind) -> bool:
@@ -140,7 +140,7 @@ class VacancyPolicy:
     def visible(self, rows: QuerySet[Vacancy], viewer: Viewer, purpose: str) -> QuerySet[Vacancy]:  # noqa: ARG002
         hers = Q(pk__in=[])
         for verb in self.VERBS:
-            hers |= Q(verb=verb) & viewer.scope(verb)
+            hers |= Q(verb=verb) & viewer.build_scope_filter(verb)
         return rows.filter(hers)
 
     def may(self, viewer: Viewer, verb: str, row: Vacancy) -> bool:  # noqa: ARG002

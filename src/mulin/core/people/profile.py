@@ -87,7 +87,7 @@ def build_profile(person: Person, viewer: Viewer, now: datetime) -> Profile:
     whole = Profile()
     switches = get_switches()
     for name, source in reversed([*_profiles.items()]):  # the apps, which register last, before core
-        if not switches.offers(f"{name}:", viewer, person.place_path):
+        if not switches.is_enabled_for(f"{name}:", viewer, person.place_path):
             continue
         part = source(person, viewer, now)
         whole.glances += part.glances

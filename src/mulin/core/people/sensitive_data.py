@@ -67,9 +67,11 @@ def _settle(work: Merging) -> None:
         row = Mark.objects.filter(pk=kept.pk)
         later = mark.checked_on > kept.checked_on
         if later:
-            work.change(row, checked_on=mark.checked_on, checked_by=mark.checked_by, check_due_on=mark.check_due_on)
+            work.update_rows(
+                row, checked_on=mark.checked_on, checked_by=mark.checked_by, check_due_on=mark.check_due_on
+            )
         if mark.value and (later or not kept.value):
-            work.change(row, value=mark.value)
+            work.update_rows(row, value=mark.value)
 
 
 def register() -> None:

@@ -85,7 +85,7 @@ class MarkKind(models.Model):
 class MarkQuerySet(models.QuerySet["Mark"]):
     """Filters for residents' marks by date and community."""
 
-    def holding(self, on: date) -> MarkQuerySet:
+    def in_force_on(self, on: date) -> MarkQuerySet:
         """Return the marks in force on a day, even if their review is overdue."""
         begun = models.Q(starts_on=None) | models.Q(starts_on__lte=on)
         return self.filter(begun, models.Q(ends_on=None) | models.Q(ends_on__gte=on))

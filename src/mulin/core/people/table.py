@@ -22,10 +22,10 @@ class Whereabouts:
         self._communities = {place.path: place.name for place in communities()}
         self._doors = Doors()
 
-    def of(self, person: Person) -> tuple[str, str, str]:
+    def get_cells(self, person: Person) -> tuple[str, str, str]:
         """Return a person's name, community and door."""
         home = self._communities.get(community_path(person.place_path), "")
-        return person.name, home, self._doors.written(person.place)
+        return person.name, home, self._doors.format_address(person.place)
 
 
 def people_table(rows: QuerySet[Person]) -> Iterator[tuple[object, ...]]:
@@ -38,9 +38,9 @@ def people_table(rows: QuerySet[Person]) -> Iterator[tuple[object, ...]]:
     if rows.exclude(sex="").exists():
         further["性别"] = lambda person: person.get_sex_display()
     if grids.by_path:
-        further["网格"] = lambda person: grids.name(person.place_path)
+        further["网格"] = lambda person: grids.get_grid_name(person.place_path)
     has_dates = rows.exclude(birth_date=None).exists()
     yield *WHO, "电话", "出生日期" if has_dates else "出生年份", "编号", *further
     for row in rows.select_related("place").iterator(chunk_size=2000):
         birth = row.birth_date or row.birth_year or ""
-        yield *known.of(row), mask(row.phone), birth, row.source_key, *(read(row) for read in further.values())
+        yield *known.get_cells(row), mask(row.phone), birth, row.source_key, *(read(row) for read in further.values())

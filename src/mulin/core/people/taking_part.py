@@ -33,7 +33,7 @@ def _living(span: Span, older_than: int) -> dict[int, str]:
 
 def residents(span: Span, among: Iterable[int | None] = (), *, older_than: int = 0) -> Counter[Case]:
     """Count the residents at the end of a period by compound, and by whether they are in `among`."""
-    homes = span.once(f"residents {older_than}", lambda: _living(span, older_than))
+    homes = span.memoize(f"residents {older_than}", lambda: _living(span, older_than))
     good = Counter(homes[pk] for pk in set(among) if pk and pk in homes)
     parts = ((1, good), (0, Counter(homes.values()) - good))
     return Counter({Case(path, verdict): n for verdict, some in parts for path, n in some.items()})

@@ -20,10 +20,10 @@ class Acts:
     def __init__(self, writer: Writer, thread: Thread) -> None:
         self.writer, self.thread = writer, thread
 
-    def say(self, verb: str, **facts: Any) -> None:
+    def add_entry(self, verb: str, **facts: Any) -> None:
         """Add an entry to the place's thread; the facts must name no person."""
-        self.writer.entry(self.thread, verb, facts)
-        self.writer.face(self.thread)
+        self.writer.add_entry(self.thread, verb, facts)
+        self.writer.update_thread(self.thread)
 
 
 @contextmanager
@@ -34,7 +34,7 @@ def acts_of(path: str, *, kind: str, title: str, by: Viewer, now: datetime, publ
         place = Place.objects.select_for_update(no_key=True).get(path=path)
         thread = Thread.objects.filter(kind=kind, place_path=path).order_by("pk").first()
         if thread is None:
-            thread = writer.open(
+            thread = writer.open_thread(
                 kind=kind,
                 place_code=place.code,
                 place_path=path,

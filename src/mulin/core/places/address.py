@@ -64,7 +64,7 @@ class Address:
         """Return the door's code among the doors of its building."""
         return f"{self.unit}-{self.door}" if self.unit else self.door
 
-    def in_house(self, building: str) -> Address:
+    def reinterpret_as_named_building(self, building: str) -> Address:
         """Reinterpret the address with its supposed compound as a named building: 敬老楼202, 敬老楼2-202."""
         return Address(building, self.door or self.building, self.building if self.door else "")
 

@@ -73,7 +73,9 @@ def _search(rows: QuerySet[Place], text: str, viewer: Viewer) -> QuerySet[Place]
 def list_buildings(request: Request) -> HttpResponse:
     """List the buildings by compound and in numerical order."""
     viewer = request.viewer
-    rows = gate.visible(Place.objects.filter(viewer.scope("people.read", "path"), kind=Kind.BUILDING), viewer, "list")
+    rows = gate.visible(
+        Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.BUILDING), viewer, "list"
+    )
     grids = GridListing(request, "people.read", "path")
     listing = Listing(
         title=gettext_lazy("楼栋房屋"),

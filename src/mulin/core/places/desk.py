@@ -61,7 +61,7 @@ def _get_url(place: Place) -> str:
 def places(request: Request) -> HttpResponse:
     """List the places above building level; a search or a filter by kind also finds buildings and doors."""
     viewer, asked = request.viewer, request.GET
-    rows = gate.visible(Place.objects.filter(viewer.scope("places.edit", "path")), viewer, "list")
+    rows = gate.visible(Place.objects.filter(viewer.build_scope_filter("places.edit", "path")), viewer, "list")
     if not (asked.get("q", "").strip() or asked.get("kind")):
         rows = rows.exclude(kind__in=HOMES)
     listing = Listing(

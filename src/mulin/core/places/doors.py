@@ -17,4 +17,4 @@ def _read(within: str) -> dict[str, list[str]]:
 
 def doors(span: Span) -> dict[str, list[str]]:
     """Return the door paths of each building by its path, loaded once per indicator run."""
-    return span.once("doors", lambda: _read(span.path))
+    return span.memoize("doors", lambda: _read(span.path))

@@ -23,18 +23,18 @@ class PointForm(forms.Form):
         label=_("经度"), required=False, max_length=20, widget=forms.TextInput(attrs={"inputmode": "decimal"})
     )
 
-    def _degrees(self, name: str, limit: int) -> int | None:
+    def _clean_coordinate(self, name: str, limit: int) -> int | None:
         text = plain(self.cleaned_data[name])
         with validating():
             return geometry.e7(text, limit) if text else None
 
     def clean_lat(self) -> int | None:
         """Return the latitude in units of 1e-7 degree."""
-        return self._degrees("lat", 90)
+        return self._clean_coordinate("lat", 90)
 
     def clean_lon(self) -> int | None:
         """Return the longitude in units of 1e-7 degree."""
-        return self._degrees("lon", 180)
+        return self._clean_coordinate("lon", 180)
 
 
 class PlaceForm(PointForm):

@@ -48,7 +48,7 @@ class GridListing:
         """Keep the rows that lie in the selected grids."""
         if isinstance(rows, QuerySet):
             return rows.filter(reduce(or_, (match_grid(value, self.column) for value in ticked)))
-        return [row for row in rows if self.map.value(read_lookup(row, self.column)) in ticked]
+        return [row for row in rows if self.map.get_filter_value(read_lookup(row, self.column)) in ticked]
 
     def count_rows(self, rows: Rows) -> Counter[str]:
         """Count the rows of each grid."""
@@ -58,7 +58,7 @@ class GridListing:
             paths = Counter(read_lookup(row, self.column) for row in rows)
         found = Counter[str]()
         for path, number in paths.items():
-            found[self.map.value(path)] += number
+            found[self.map.get_filter_value(path)] += number
         return found
 
     def build_filter(self, *, counts: bool = True) -> ChoiceFilter:
@@ -72,7 +72,7 @@ class GridListing:
         """Return the grid column; `read_path` is needed if `Listing.prepare` wraps the rows."""
         return Column(
             _("网格"),
-            lambda row: self.map.name(read_path(row) if read_path else read_lookup(row, self.column)),
+            lambda row: self.map.get_grid_name(read_path(row) if read_path else read_lookup(row, self.column)),
             shown=self.is_one_community,
             exported=bool(self.grids),
         )

@@ -58,7 +58,7 @@ def sort_grids(grids: Iterable[Grid]) -> list[Grid]:
 
 def list_grids(viewer: Viewer, verb: str = "people.read") -> list[Grid]:
     """Return the grids of the communities where the viewer holds the permission."""
-    return sort_grids(gate.visible(Grid.objects.filter(viewer.scope(verb)), viewer, "list"))
+    return sort_grids(gate.visible(Grid.objects.filter(viewer.build_scope_filter(verb)), viewer, "list"))
 
 
 def label_grids(grids: Collection[Grid]) -> list[tuple[str, str]]:
@@ -121,18 +121,18 @@ class GridMap:
         links = GridPlace.objects.select_related("grid", "place").only("grid", "place__path")
         return {link.place.path: link.grid for link in links}
 
-    def find(self, path: str) -> Grid | None:
+    def find_grid(self, path: str) -> Grid | None:
         """Return the grid in which a place path lies, or None."""
         if not path or not self.by_path:
             return None
         return next((self.by_path[one] for one in reversed(prefixes(path)) if one in self.by_path), None)
 
-    def name(self, path: str) -> str:
+    def get_grid_name(self, path: str) -> str:
         """Return the name of a place path's grid, or "" if it has none."""
-        grid = self.find(path)
+        grid = self.find_grid(path)
         return name_grid(grid) if grid else ""
 
-    def value(self, path: str) -> str:
+    def get_filter_value(self, path: str) -> str:
         """Return the query-string value of a place path's grid: its uuid, or `NO_GRID`."""
-        grid = self.find(path)
+        grid = self.find_grid(path)
         return str(grid.uuid) if grid else NO_GRID

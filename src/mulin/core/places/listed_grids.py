@@ -42,7 +42,7 @@ def _choose_places(listed: Mapping[Place, Grid], known: GridMap) -> dict[Place, 
     named = {door.pk for door in listed}
     partly = {building for building, door in others if door not in named}
     for building, doors in buildings.items():
-        whole = chosen.get(building) or known.find(building.path)
+        whole = chosen.get(building) or known.find_grid(building.path)
         if building not in chosen and (whole is None or building.pk not in partly):
             whole = chosen[building] = Counter(doors.values()).most_common(1)[0][0]
         chosen |= {door: grid for door, grid in doors.items() if grid != whole or door.path in known.by_path}

@@ -30,7 +30,7 @@ class OpenDays:
     def _is_holiday(self, day: date) -> bool:
         return self.calendar.days.get(day) is False
 
-    def includes(self, facility: Facility, day: date) -> bool:
+    def is_open_on(self, facility: Facility, day: date) -> bool:
         """Return whether a facility opens on a day; with unknown hours, on every day except public holidays."""
         if is_closed(facility, day):
             return False
@@ -39,15 +39,15 @@ class OpenDays:
             return not self._is_holiday(day)
         return bool(hours.days[day.weekday()]) and (hours.holidays or not self._is_holiday(day))
 
-    def find_next(self, facility: Facility, day: date) -> date | None:
+    def find_next_open_day(self, facility: Facility, day: date) -> date | None:
         """Return a facility's first open day from the given day on, or None if there is none within 60 days."""
         days = (day + timedelta(days=ahead) for ahead in range(SEARCHED))
-        return next((one for one in days if self.includes(facility, one)), None)
+        return next((one for one in days if self.is_open_on(facility, one)), None)
 
-    def find_last(self, facility: Facility, first: date, last: date) -> date | None:
+    def find_last_open_day(self, facility: Facility, first: date, last: date) -> date | None:
         """Return a facility's last open day from `first` to `last`, or None."""
         days = (last - timedelta(days=back) for back in range((last - first).days + 1))
-        return next((one for one in days if self.includes(facility, one)), None)
+        return next((one for one in days if self.is_open_on(facility, one)), None)
 
 
 def is_closed(facility: Facility, day: date) -> bool:
@@ -71,7 +71,9 @@ class HoursHistory:
         for row in FormerHours.objects.filter(facility__in=set(facilities)).order_by("replaced_at", "pk"):
             self._former[row.facility_id].append(row)
 
-    def has_lost(self, facility: Facility, starts: datetime, ends: datetime, *, arranged_at: datetime) -> bool:
+    def is_now_outside_hours(
+        self, facility: Facility, starts: datetime, ends: datetime, *, arranged_at: datetime
+    ) -> bool:
         """Return whether a time was within the opening hours when it was arranged, and no longer is.
 
         An event arranged outside the hours from the start has its own key to the room.

@@ -45,7 +45,7 @@ class Hours:
                 merged.append((start, end))
         return tuple(merged)
 
-    def open_at(self, local: datetime, *, holiday: bool = False) -> bool:
+    def is_open_at(self, local: datetime, *, holiday: bool = False) -> bool:
         """Return whether the opening hours include a local datetime."""
         minute = minute_of_week(local)
         return (self.holidays or not holiday) and any(start <= minute < end for start, end in self.week)

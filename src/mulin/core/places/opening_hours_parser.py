@@ -92,7 +92,7 @@ class _Reader:
         self.outside = 0  # so many of them stand before a bracket or 除, and the exception is not about them
         self.bare = False  # the last rule named no days
 
-    def settle(self) -> None:
+    def assign_times_to_days(self) -> None:
         """Assign the pending times to the pending days; without days, to the previous rule's, else to all.
 
         A later rule wins, but opens no day that was closed. It only adds to earlier hours where it is for the
@@ -116,10 +116,10 @@ class _Reader:
         if self.daily and not adds:
             days = [day for day in days if day not in self.named] or days
         bare = not self.days and (self.bare or not self.before)
-        self._say(days, slots, adds=adds)
+        self._set_day_slots(days, slots, adds=adds)
         self.bare = bare
 
-    def _say(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
+    def _set_day_slots(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
         if self.bare and len(set(self.days)) > MOST_EXCEPTED:  # 9-17 周一至周五，节假日休息
             raise _Wrong
         for day in days:
@@ -131,17 +131,17 @@ class _Reader:
         self.days, self.times, self.half, self.outside = [], [], "", 0
         self.afternoon = self.daily = self.bare = False
 
-    def _stop(self, mark: str) -> None:
+    def _end_clause(self, mark: str) -> None:
         """Handle the end of a clause or a bracket."""
         if self.but:  # 除周一
-            self._closed("", closed=True)
+            self._apply_closed_or_open("", closed=True)
         elif self.times and mark == ";":
-            self.settle()
+            self.assign_times_to_days()
         elif self.days and self.bare and not (self.times or self.half or self.holiday):
-            self._days_behind()
+            self._apply_trailing_days()
         self.outside = 0
 
-    def _days_behind(self) -> None:
+    def _apply_trailing_days(self) -> None:
         """Limit hours that were given to all days to the days named after them: 8:00-17:00（周一至周五）."""
         slots = self.week[self.before[0]]
         if _overlap(slots):  # 9-17，10-16（周末）
@@ -149,36 +149,36 @@ class _Reader:
         self.named -= set(self.before)
         self.week = [set() if day in self.before else self.week[day] for day in range(7)]
         self.bare = False
-        self._say([day for day in self.days if day not in self.shut], slots)
+        self._set_day_slots([day for day in self.days if day not in self.shut], slots)
 
     def end(self) -> None:
         """Finish the last clause, and reject text that leaves days without hours or is never open."""
-        self._stop(";")
+        self._end_clause(";")
         if self.days or self.holiday or not any(self.week):
             raise _Wrong
 
-    def take(self, kind: str, text: str) -> None:
+    def consume_token(self, kind: str, text: str) -> None:
         """Process one token of the opening hours."""
-        if kind == "pause" or (kind == "closed" and self._ends_with_pause()):
+        if kind == "pause" or (kind == "closed" and self._ends_with_break()):
             self.pause = True
         elif kind in {"closed", "open"}:
-            self._closed(text, closed=kind == "closed")
+            self._apply_closed_or_open(text, closed=kind == "closed")
         elif kind in {"holiday", "but"}:
-            self._begin(kind)
+            self._begin_holiday_or_exception(kind)
         elif kind in {"half", "next"}:
-            self._part(text)
+            self._set_part_of_day(text)
         elif kind in {"time", "whole"}:
-            self._time(text)
+            self._consume_time_token(text)
         elif kind in {"set", "day", "rest"}:
-            self._day(text)
+            self._consume_day_token(text)
         elif kind == "end":
-            self._stop(text)
+            self._end_clause(text)
         elif kind == "aside":
             self.outside = len(self.days)
         self._check_slot(text)
         self.span = kind == "to" or (self.span and kind == "skip")
 
-    def _ends_with_pause(self) -> bool:
+    def _ends_with_break(self) -> bool:
         """Return whether the last slot lies within the one before, as in 8:30-17:00（12:00-13:30休息）."""
         last = self.times[-4:]
         return len(last) == 4 and not len(self.times) % 2 and last[0] < last[2] < last[3] < last[1]
@@ -187,26 +187,26 @@ class _Reader:
         """Reject a comma inside a time slot, and cut a completed break out of the slot before it."""
         if "," in word and len(self.times) % 2:  # 8、10点 are two times
             raise _Wrong
-        if self.pause and self._ends_with_pause():
+        if self.pause and self._ends_with_break():
             self.times[-4:], self.pause = sorted(self.times[-4:]), False
 
-    def _begin(self, kind: str) -> None:
+    def _begin_holiday_or_exception(self, kind: str) -> None:
         if self.times:
-            self.settle()
+            self.assign_times_to_days()
         self.holiday |= kind == "holiday"
         if kind == "but":
             self.but, self.outside = True, len(self.days)
 
-    def _part(self, text: str) -> None:
+    def _set_part_of_day(self, text: str) -> None:
         if text in _NEXT:
             self.next = True
             return
         self.half = _MEALS.get(text, text)
         self.afternoon |= self.half[0] in "下傍晚夜"
 
-    def _closed(self, text: str, *, closed: bool) -> None:
+    def _apply_closed_or_open(self, text: str, *, closed: bool) -> None:
         if self.times:
-            self.settle()
+            self.assign_times_to_days()
         waiting, daily = self.days[: self.outside], self.daily  # 周一至周五（周三除外）9-17
         if not (self.days[self.outside :] or self.holiday):
             waiting = []
@@ -218,23 +218,23 @@ class _Reader:
         if (self.days and not closed) or len(set(self.days)) < len(self.days):  # 周二至周日，周三休息
             raise _Wrong
         if self.days and self.half:
-            self._close_half()
+            self._close_half_day()
         elif self.days:
-            self._say(self.days, set())
+            self._set_day_slots(self.days, set())
         self.days, self.but, self.daily, self.outside = waiting, False, daily and bool(waiting), 0
 
-    def _close_half(self) -> None:
+    def _close_half_day(self) -> None:
         """Close half a day, as in 周五下午休息; reject this if the day's hours run through noon."""
         day, *more = self.days  # of 周五下午、周六休息 only the first is a half
         early = {slot for slot in self.week[day] if slot[0] < NOON}
         if more or self.half not in {"上午", "下午"} or not self.week[day] or any(end > NOON for _start, end in early):
             raise _Wrong
         self.week[day] = early if self.half == "下午" else self.week[day] - early
-        self._say([], set())
+        self._set_day_slots([], set())
 
-    def _day(self, text: str) -> None:
+    def _consume_day_token(self, text: str) -> None:
         if self.times:  # the next days begin without a mark between
-            self.settle()
+            self.assign_times_to_days()
         if text in _SETS:
             self.daily |= len(_SETS[text]) == len(self.week)
             self.days += _SETS[text]
@@ -247,7 +247,7 @@ class _Reader:
             last = self.days[-1] if self.span and self.days else day - 1
             self.days += [(last + 1 + more) % 7 for more in range((day - last - 1) % 7 + 1)]
 
-    def _time(self, text: str) -> None:
+    def _consume_time_token(self, text: str) -> None:
         if text in _WHOLE:
             self.times += [0, DAY]
             return
@@ -256,13 +256,13 @@ class _Reader:
             raise _TwoWays if self.half else _Wrong
         has_half = bool(self.half) or text.endswith("m")
         if len(self.times) % 2:
-            self.times.append(self._end_of_slot(read, has_half=has_half))
+            self.times.append(self._resolve_slot_end(read, has_half=has_half))
         else:
-            self.times.append(self._start_of_slot(read, has_half=has_half))
+            self.times.append(self._resolve_slot_start(read, has_half=has_half))
             self.start, self.start_has_half = read, has_half
         self.half, self.next = "", False
 
-    def _start_of_slot(self, read: Clock, *, has_half: bool) -> int:
+    def _resolve_slot_start(self, read: Clock, *, has_half: bool) -> int:
         minute = _minutes(read)
         goes_back = bool(self.times) and minute < self.times[-1]
         if self.short_form or has_half or self.next:
@@ -273,7 +273,7 @@ class _Reader:
             raise _TwoWays
         return minute
 
-    def _end_of_slot(self, read: Clock, *, has_half: bool) -> int:
+    def _resolve_slot_end(self, read: Clock, *, has_half: bool) -> int:
         start, minute = self.times[-1], _minutes(read)
         told = self.short_form or has_half or self.next
         if self.start_has_half and not told and 60 <= minute <= start and minute < NOON + 60:
@@ -337,7 +337,7 @@ def kept(text: str) -> Hours | None:
     reader = _Reader(short_form=_SHORT_FORM.fullmatch(text) is not None)
     try:
         for kind, word in _words(text):
-            reader.take(kind, word)
+            reader.consume_token(kind, word)
         reader.end()
     except _TwoWays as wrong:
         asked = _("“%(text)s”分不清是上午还是下午。开放时间请按 24 小时写，像 9:00-17:00 这样。")

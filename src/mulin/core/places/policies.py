@@ -14,7 +14,7 @@ class PlacePolicy:
 
     def visible(self, rows: QuerySet[Place], viewer: Viewer, purpose: str) -> QuerySet[Place]:  # noqa: ARG002
         """Filter places to the public ones and the doors whose residents the viewer may read."""
-        return rows.exclude(kind=Kind.DOOR) | rows.filter(viewer.scope("people.read", "path"))
+        return rows.exclude(kind=Kind.DOOR) | rows.filter(viewer.build_scope_filter("people.read", "path"))
 
     def may(self, viewer: Viewer, verb: str, row: Place) -> bool:
         """Allow reading a visible place, and changes to holders of `places.edit` there."""

@@ -53,12 +53,14 @@ def communities() -> QuerySet[Place]:
 
 def places_for(viewer: Viewer, verb: str) -> QuerySet[Place]:
     """Return the sub-district, communities and villages where the viewer holds the permission, by path."""
-    return Place.objects.filter(viewer.scope(verb, "path"), kind__in=(Kind.STREET, *COMMUNITIES)).order_by("path")
+    return Place.objects.filter(viewer.build_scope_filter(verb, "path"), kind__in=(Kind.STREET, *COMMUNITIES)).order_by(
+        "path"
+    )
 
 
 def communities_for(viewer: Viewer, verb: str) -> QuerySet[Place]:
     """Return the communities and villages where the viewer holds the permission."""
-    return communities().filter(viewer.scope(verb, "path"))
+    return communities().filter(viewer.build_scope_filter(verb, "path"))
 
 
 def prefixes(path: str) -> list[str]:
@@ -251,7 +253,7 @@ def _houses(within: str, text: str) -> tuple[list[Place], address.Address | None
         return [named.parent], address.Address(named.parent.code, number, unit)
     house = _called(within, written.compound) if written and written.compound else None
     if written and house and house.kind == Kind.BUILDING:
-        return [house], written.in_house(house.code)
+        return [house], written.reinterpret_as_named_building(house.code)
     return [], written
 
 

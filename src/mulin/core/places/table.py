@@ -29,7 +29,7 @@ class Doors:
         rows = Place.objects.filter(kind__in=COMPOUNDS).values_list("path", "name")
         self._compounds = dict(rows)
 
-    def written(self, place: Place) -> str:
+    def format_address(self, place: Place) -> str:
         """Return a home's address with its compound, or "" for a place that is no building or door."""
         if place.kind not in (Kind.BUILDING, Kind.DOOR):
             return ""

@@ -104,7 +104,7 @@ class Ground:
     unplaced: tuple[Facility, ...] = ()
     _made: dict[Any, Any] = field(default_factory=dict, repr=False, compare=False)
 
-    def once(self, key: Any, make: Callable[[], T]) -> T:
+    def memoize(self, key: Any, make: Callable[[], T]) -> T:
         """Compute a result for this map once per key, evicting the oldest when there are many."""
         with _lock:
             if key not in self._made:
@@ -132,7 +132,7 @@ class Ground:
         """Return each building's index in the `doors` arrays, by place path."""
         return self.ways.number
 
-    def list_unplaced(self, path: str) -> list[Facility]:
+    def list_unmapped_facilities(self, path: str) -> list[Facility]:
         """Return the facilities of a place's community that lack coordinates; any of them may be the nearest."""
         return [row for row in self.unplaced if row.place_path.startswith(community_path(path))]
 

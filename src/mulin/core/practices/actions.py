@@ -55,7 +55,7 @@ def start_small(*, street: Place, now: datetime) -> None:
 
 def _record(codes: list[str], place: Place, *, on: bool, by: Viewer, now: datetime) -> None:
     with acts_of(place.path.partition("/")[0] + "/", kind=KIND, title="功能开关", by=by, now=now) as acts:
-        acts.say(state.ON if on else state.OFF, practices=[*codes], place=place.path)
+        acts.add_entry(state.ON if on else state.OFF, practices=[*codes], place=place.path)
         state.announce_change()
 
 

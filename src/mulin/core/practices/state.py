@@ -44,7 +44,7 @@ class Switches:
         above = [(len(place), on) for place, on in self.settings.get(code, {}).items() if path.startswith(place)]
         return max(above)[1] if above else True
 
-    def find_first_day(self, code: str, path: str) -> date:
+    def get_enabled_since(self, code: str, path: str) -> date:
         """Return the day since which a feature is on at a place; `date.min` if it was never off."""
         above = [(len(place), day) for place, day in self.begun.get(code, {}).items() if path.startswith(place)]
         return max(above)[1] if above else date.min
@@ -55,7 +55,7 @@ class Switches:
         below = (on for place, on in settings.items() if place.startswith(path))
         return self.is_on(code, path or self.street) or any(below)
 
-    def offers(self, name: str, viewer: Viewer, path: str = "") -> bool:
+    def is_enabled_for(self, name: str, viewer: Viewer, path: str = "") -> bool:
         """Return whether a page, task type or search section is on at the place, or else at any of the viewer's."""
         owner = find_owner(name) if self.settings else None
         if owner is None:
@@ -63,7 +63,7 @@ class Switches:
         paths = {path} if path else {grant.path for grant in viewer.grants} or {viewer.home}
         return any(self.is_on_within(owner.code, one) for one in paths)
 
-    def offers_link(self, href: str, viewer: Viewer, path: str = "") -> bool:
+    def is_url_enabled(self, href: str, viewer: Viewer, path: str = "") -> bool:
         """Return whether the page at a URL is switched on; a register number or place code in it gives the place."""
         if not self.settings:
             return True
@@ -74,12 +74,14 @@ class Switches:
         code = str(match.kwargs.get("code") or match.kwargs.get("number", "")).partition("-")[0]
         if code.isalpha() and code.isupper() and f"{code}/" != self.street:
             path = f"{self.street}{code}/"
-        return self.offers(match.view_name, viewer, path)
+        return self.is_enabled_for(match.view_name, viewer, path)
 
-    def keeps_link(self, href: str, request: HttpRequest | None, path: str = "") -> bool:
+    def should_show_link(self, href: str, request: HttpRequest | None, path: str = "") -> bool:
         """Return whether to show a link on the requested page; switched-off pages still link to each other."""
         viewer = getattr(request, "viewer", PASSER_BY)
-        return self.offers_link(href, viewer, path) or bool(request and not self.offers_link(request.path, viewer))
+        return self.is_url_enabled(href, viewer, path) or bool(
+            request and not self.is_url_enabled(request.path, viewer)
+        )
 
     @property
     def street(self) -> str:
@@ -116,7 +118,7 @@ def load_switches() -> Switches:
             if verb == ON:
                 reached = {place, *(path for path in (*before, *found.begun.get(code, ())) if path.startswith(place))}
                 days = {
-                    path: found.find_first_day(code, path) if found.is_on(code, path) else local_day(at)
+                    path: found.get_enabled_since(code, path) if found.is_on(code, path) else local_day(at)
                     for path in reached
                 }
                 found.begun.setdefault(code, {}).update(days)

@@ -168,7 +168,7 @@ def drop(row: Attachment, *, by: Viewer, now: datetime) -> None:
     with writing(by=by, now=now) as writer:
         # Published before the deletion, so that subscribers can still read the file.
         publish(FileRemoved(str(row.uuid), now))
-        writer.entry(row.thread, "redacted", {"sealed": [], "files": [row.sha256]}, on_behalf_of="")
+        writer.add_entry(row.thread, "redacted", {"sealed": [], "files": [row.sha256]}, on_behalf_of="")
         row.delete()
         # a conversion that was killed leaves a second file under the row's uuid
         file_removal.delete_on_commit(row.path, f"{row.uuid.hex[:2]}/{row.uuid.hex}.", now=now)

@@ -159,7 +159,7 @@ def write_correction(writer: Writer, thread: Thread, day: TypedDay, value: date)
     if day.entry:
         verb, nth, fact = day.entry
         facts |= {"verb": verb, "nth": nth, "set": {fact: facts["now"], **(day.derive(value) if day.derive else {})}}
-    writer.entry(thread, DAY_CORRECTED, facts)
+    writer.add_entry(thread, DAY_CORRECTED, facts)
 
 
 def _is_same(day: TypedDay, value: date) -> bool:

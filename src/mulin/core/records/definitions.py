@@ -68,11 +68,11 @@ class Span:
         """Return the first moment after the range."""
         return end_of(self.last)
 
-    def during(self, column: str) -> dict[str, datetime]:
+    def build_range_lookups(self, column: str) -> dict[str, datetime]:
         """Return the queryset lookups for a datetime column that lies within the range."""
         return {f"{column}__gte": self.start, f"{column}__lt": self.end}
 
-    def once(self, key: str, make: Callable[[], T]) -> T:
+    def memoize(self, key: str, make: Callable[[], T]) -> T:
         """Compute a value once per key, for all the definitions that share this range."""
         if key not in self.memo:
             self.memo[key] = make()

@@ -34,14 +34,14 @@ class Notice:
     def days(self) -> Iterator[tuple[date, bool, str]]:
         """Yield each day that the notice names, as (date, is a working day, name)."""
         for name, first, last in self.free:
-            day = self._day(first)
-            while day <= self._day(last):
+            day = self._parse_month_day(first)
+            while day <= self._parse_month_day(last):
                 yield day, False, name
                 day += timedelta(days=1)
         for text in self.worked:
-            yield self._day(text), True, gettext_noop("调休上班")
+            yield self._parse_month_day(text), True, gettext_noop("调休上班")
 
-    def _day(self, text: str) -> date:
+    def _parse_month_day(self, text: str) -> date:
         return date.fromisoformat(f"{self.year}-{text}")
 
 

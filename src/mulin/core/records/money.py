@@ -89,7 +89,7 @@ def _write(writer: Writer, rows: Sequence[Money]) -> None:
         by_thread.setdefault(row.thread_id, []).append(row)
     Money.objects.bulk_create(rows)
     for some in by_thread.values():
-        writer.entry(some[0].thread, VERB, {"lines": [_facts(row) for row in some]})
+        writer.add_entry(some[0].thread, VERB, {"lines": [_facts(row) for row in some]})
 
 
 def record_all(sums: Iterable[tuple[Thread, Sum]], *, by: Viewer, now: datetime, key: str = "") -> list[Money]:

@@ -39,7 +39,7 @@ class MoneyForm(forms.Form):
         ]
         self.fields["kind"].choices = [("", _("请选择")), *(one for one in groups if one[1])]  # type: ignore[attr-defined]
 
-    def sum(self, about: str = "") -> money.Sum:
+    def build_money_line(self, about: str = "") -> money.Sum:
         """Return the valid form's data as a line for `money.record`."""
         said = self.cleaned_data
         return money.Sum(

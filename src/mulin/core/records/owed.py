@@ -180,14 +180,14 @@ def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     verbs = {"", *(grant.verb for grant in viewer.grants)}
     asked = [kind for kind in _KINDS.values() if only in {"", kind.name} and kind.verb in verbs]
     switches = get_switches()
-    asked = [kind for kind in asked if is_lasting(kind) or switches.offers(kind.name, viewer)]
+    asked = [kind for kind in asked if is_lasting(kind) or switches.is_enabled_for(kind.name, viewer)]
     today = local_day(now)
     recused = _find_recused_keys(viewer, {kind.verb for kind in asked})
     tasks = [
         _defer_to_first_day(shown, switches)
         for kind in asked
         for task in _read_tasks(kind, viewer, now)
-        if is_lasting(kind) or switches.offers(kind.name, viewer, task.place)
+        if is_lasting(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
         if (kind.verb, task.key) not in recused and (shown := kind.refine(task, today) if kind.refine else task)
     ]
 
@@ -203,7 +203,7 @@ def _defer_to_first_day(task: Task, switches: Switches) -> Task:
     owner = find_owner(task.kind.name)
     if owner is None or is_lasting(task.kind):
         return task
-    first = switches.find_first_day(owner.code, task.place or switches.street)
+    first = switches.get_enabled_since(owner.code, task.place or switches.street)
     return replace(task, due=first, ends=None) if task.due < first else task
 
 

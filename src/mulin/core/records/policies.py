@@ -15,7 +15,7 @@ class ThreadPolicy:
         """Filter threads to public ones and those of the viewer's places, receipts or unit's matters."""
         return rows.filter(
             Q(public=True)
-            | viewer.scope("voice.read")
+            | viewer.build_scope_filter("voice.read")
             | Q(number__in=viewer.slips)
             | Q(holder_ref__in=viewer.groups, kind="matter")
         )
@@ -36,7 +36,7 @@ class AttachmentPolicy:
         # A resident's own words are handed out only by the thread's app.
         return rows.exclude(audience=Attachment.WORDS).filter(
             Q(audience=Attachment.PUBLIC, thread__public=True)
-            | viewer.scope("voice.read", "thread__place_path")
+            | viewer.build_scope_filter("voice.read", "thread__place_path")
             | Q(thread__holder_ref__in=viewer.groups)
         )
 

@@ -34,7 +34,7 @@ def run(work: Work) -> None:
             with work.step():
                 gone = step(now=work.now())
                 if gone:
-                    work.tell(**{_figure(kept): work.told.get(_figure(kept), 0) + gone})
+                    work.report_counters(**{_figure(kept): work.told.get(_figure(kept), 0) + gone})
     with work.held():
         appraisal.note_due(now=work.now())
         vacuum.clean_indexes()

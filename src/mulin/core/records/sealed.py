@@ -51,7 +51,7 @@ def shred_all(found: Iterable[tuple[Thread, Sealed]], *, by: Viewer, now: dateti
             going.setdefault(thread.pk, (thread, []))[1].append(row)
     with writing(by=by, now=now) as writer:
         for _key, (thread, rows) in sorted(going.items()):
-            writer.entry(thread, "redacted", {"sealed": [str(row.uuid) for row in rows]})
+            writer.add_entry(thread, "redacted", {"sealed": [str(row.uuid) for row in rows]})
             for row in rows:
                 shred(row, now=now)
     return sum(len(rows) for _thread, rows in going.values())

@@ -61,7 +61,7 @@ class FoldedTransaction(ActionTransaction, ABC, Generic[State]):
         entry, before = self.writer.build_entry(verb, payload, on_behalf_of=on_behalf_of), self.state
         # Checked before it is added: an action that catches the refusal goes on without the entry.
         after = self.check_entry(entry)
-        self.writer.entry(self.thread, verb, payload, on_behalf_of=on_behalf_of)
+        self.writer.add_entry(self.thread, verb, payload, on_behalf_of=on_behalf_of)
         self.state = after
         self.project_entry(entry, before)
         return after

@@ -14,13 +14,13 @@ ONE_DAY = timedelta(days=1)
 class Calendar:
     """The holidays and make-up working days, and the years for which they are known.
 
-    In a year that is not known every Monday to Friday counts as worked; `unknown` says which years that touches.
+    In a year that is not known every Monday to Friday counts as worked; `list_unknown_years` says which years that touches.
     """
 
     days: Mapping[date, bool] = field(default_factory=dict)
     years: frozenset[int] = frozenset()
 
-    def works(self, day: date) -> bool:
+    def is_working_day(self, day: date) -> bool:
         """Return whether offices work on the day.
 
         >>> Calendar({date(2026, 10, 1): False, date(2026, 10, 10): True}).works(date(2026, 10, 10))
@@ -28,7 +28,7 @@ class Calendar:
         """
         return self.days.get(day, day.weekday() < SATURDAY)
 
-    def after(self, day: date, count: int) -> date:
+    def add_working_days(self, day: date, count: int) -> date:
         """Return the `count`-th working day after a day, or the day itself if `count` is zero.
 
         >>> Calendar().after(date(2026, 3, 6), 1)
@@ -36,10 +36,10 @@ class Calendar:
         """
         while count > 0:
             day += ONE_DAY
-            count -= self.works(day)
+            count -= self.is_working_day(day)
         return day
 
-    def before(self, day: date, count: int) -> date:
+    def subtract_working_days(self, day: date, count: int) -> date:
         """Return the `count`-th working day before a day, or the day itself if `count` is zero.
 
         >>> Calendar().before(date(2026, 3, 9), 1)
@@ -47,13 +47,13 @@ class Calendar:
         """
         while count > 0:
             day -= ONE_DAY
-            count -= self.works(day)
+            count -= self.is_working_day(day)
         return day
 
-    def count(self, first: date, last: date) -> int:
+    def count_working_days(self, first: date, last: date) -> int:
         """Count the working days from `first` to `last` inclusive; 0 if `last` is earlier."""
-        return sum(self.works(first + timedelta(days=n)) for n in range((last - first).days + 1))
+        return sum(self.is_working_day(first + timedelta(days=n)) for n in range((last - first).days + 1))
 
-    def unknown(self, first: date, last: date) -> list[int]:
+    def list_unknown_years(self, first: date, last: date) -> list[int]:
         """Return the years between two days whose holidays are not known."""
         return [year for year in range(first.year, last.year + 1) if year not in self.years]

@@ -86,7 +86,7 @@ class Writer:
         self.by, self.now, self.on_behalf_of = by, now, on_behalf_of
         self.pending: list[tuple[Thread, Line]] = []
 
-    def open(self, *, kind: str, place_code: str, place_path: str, state: str, year: int, **face: Any) -> Thread:
+    def open_thread(self, *, kind: str, place_code: str, place_path: str, state: str, year: int, **face: Any) -> Thread:
         """Create a thread under the place's next register number."""
         thread = Thread(
             number=next_number(place_code, year),
@@ -100,13 +100,13 @@ class Writer:
         thread.save()
         return thread
 
-    def open_many(self, threads: list[Thread], *, place_code: str, year: int) -> list[Thread]:
+    def open_threads(self, threads: list[Thread], *, place_code: str, year: int) -> list[Thread]:
         """Number and save many new threads in bulk."""
         for thread, number in zip(threads, next_numbers(place_code, year, len(threads)), strict=True):
             thread.number, thread.opened_at, thread.changed_at = number, self.now, self.now
         return Thread.objects.bulk_create(threads, batch_size=200)
 
-    def lock(self, number: str) -> Thread:
+    def lock_thread(self, number: str) -> Thread:
         """Return the thread with this number, locked until the transaction ends."""
         return Thread.objects.select_for_update().get(number=number)
 
@@ -115,21 +115,21 @@ class Writer:
         who = self.on_behalf_of if on_behalf_of is None else on_behalf_of
         return Line(verb, self.by.ref or "passer-by", who, self.now, payload)
 
-    def entry(self, thread: Thread, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Line:
+    def add_entry(self, thread: Thread, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Line:
         """Queue a register entry on a thread, to be appended when the transaction ends."""
         line = self.build_entry(verb, payload, on_behalf_of=on_behalf_of)
         canon.dumps([line.verb, line.actor, line.on_behalf_of, payload])  # refused here, where it is said
         self.pending.append((thread, line))
         return line
 
-    def face(self, thread: Thread, **changes: Any) -> None:
+    def update_thread(self, thread: Thread, **changes: Any) -> None:
         """Update a thread's summary fields, such as its title, state or due date."""
         for name, value in changes.items():
             setattr(thread, name, value)
         thread.changed_at = self.now
         thread.save(update_fields=[*changes, "changed_at"])
 
-    def lines(self, thread: Thread) -> list[Line]:
+    def list_thread_entries(self, thread: Thread) -> list[Line]:
         """Return all entries of a thread, including those queued in this transaction."""
         return apply_corrections(lines_of(thread) + [line for other, line in self.pending if other.pk == thread.pk])
 

@@ -83,14 +83,14 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
             **options,
         )
 
-    def _call(self, operation: str, **arguments: Any) -> Any:
+    def _call_s3(self, operation: str, **arguments: Any) -> Any:
         with _translate_faults(self.describe()):
             return getattr(self.connection.meta.client, operation)(Bucket=self.bucket_name, **arguments)
 
-    def _find(self, name: str) -> StoredFile:
+    def _stat_object(self, name: str) -> StoredFile:
         """Return a file's metadata by listing, since HEAD answers alike for a missing file and a missing bucket."""
         key = safe_join(self.location, name)
-        for one in self._call("list_objects", Prefix=key, MaxKeys=1).get("Contents", ()):
+        for one in self._call_s3("list_objects", Prefix=key, MaxKeys=1).get("Contents", ()):
             if one["Key"] == key:
                 return StoredFile(name, one["Size"], one["LastModified"])
         raise FileNotFoundError(errno.ENOENT, "No such file in the store")
@@ -105,31 +105,31 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
     def open_stream(self, name: str, part: range | None = None) -> IO[bytes]:
         """Open a stream of an S3 object, or of a range of its bytes."""
         wanted = {"Range": f"bytes={part.start}-{part[-1]}"} if part else {}
-        answer = self._call("get_object", Key=safe_join(self.location, name), **wanted)
+        answer = self._call_s3("get_object", Key=safe_join(self.location, name), **wanted)
         return cast("IO[bytes]", _Stream(answer["Body"], self.describe()))
 
     def delete(self, name: str) -> None:
         """Delete an object from the bucket, if it exists."""
         try:
-            self._call("delete_object", Key=safe_join(self.location, name))
+            self._call_s3("delete_object", Key=safe_join(self.location, name))
         except FileNotFoundError:
             return
 
     def exists(self, name: str) -> bool:
         """Return whether the bucket has an object of this name."""
         try:
-            self._find(name)
+            self._stat_object(name)
         except FileNotFoundError:
             return False
         return True
 
     def size(self, name: str) -> int:
         """Return an object's size in bytes."""
-        return self._find(name).size
+        return self._stat_object(name).size
 
     def get_created_time(self, name: str) -> datetime:
         """Return when the object was written."""
-        return self._find(name).modified
+        return self._stat_object(name).modified
 
     def list_files(self, prefix: str = "") -> list[StoredFile]:
         """Return the objects with the name prefix, following the listing's pagination."""
@@ -147,7 +147,7 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
     def keeps_versions(self) -> bool:
         """Return whether bucket versioning is on; False too if the store or the key does not reveal it."""
         try:
-            return bool(self._call("get_bucket_versioning").get("Status") == "Enabled")
+            return bool(self._call_s3("get_bucket_versioning").get("Status") == "Enabled")
         except StorageUnavailable:
             return False
 

@@ -120,9 +120,9 @@ class DateFilter:
         if isinstance(rows, QuerySet):
             bounds = {f"{self.lookup}__gte": first, f"{self.lookup}__lte": last}
             return rows.filter(**{lookup: day for lookup, day in bounds.items() if day})
-        return [row for row in rows if (day := self._read_day(row)) and (first or day) <= day <= (last or day)]
+        return [row for row in rows if (day := self._get_row_date(row)) and (first or day) <= day <= (last or day)]
 
-    def _read_day(self, row: object) -> date | None:
+    def _get_row_date(self, row: object) -> date | None:
         value: date | None = read_lookup(row, self.lookup.removesuffix("__date"))
         return local_day(value) if isinstance(value, datetime) else value
 

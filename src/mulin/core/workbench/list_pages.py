@@ -115,7 +115,7 @@ class ListRequest:
         rows = self.form.filter_rows(rows)
         return sort_rows(rows, self.order) if self.order else rows
 
-    def select_ticked(self, rows: Rows) -> Rows:
+    def filter_selected_rows(self, rows: Rows) -> Rows:
         """Keep the rows whose checkboxes were selected; none if a key is malformed."""
         name, key = self.listing.tick_name, self.listing.key
         ticked = (self.request.POST.getlist(name) or self.request.GET.getlist(name)) if key else []
@@ -155,11 +155,11 @@ class ListRequest:
         for row in self.listing.prepare(list(rows)):
             yield [column.build_cell(row).exported for column in columns]
 
-    def offers(self, href: str) -> bool:
+    def is_link_shown(self, href: str) -> bool:
         """Return whether a link is shown, rather than hidden because its feature is switched off."""
-        return get_switches().keeps_link(href, self.request)
+        return get_switches().should_show_link(href, self.request)
 
-    def is_current(self, href: str) -> bool:
+    def is_current_tab(self, href: str) -> bool:
         """Return whether a tab's URL shows the same rows as this request."""
         parts, mine = urlsplit(href), self.build_query("sort").urlencode()
         theirs = {pair for pair in parse_qsl(parts.query) if pair[0] != "sort"}
@@ -168,7 +168,7 @@ class ListRequest:
     @property
     def tabs(self) -> list[tuple[ListView, bool]]:
         """Return the list's tabs, each with whether it is the current one."""
-        return [(view, self.is_current(view.href)) for view in self.listing.views if self.offers(view.href)]
+        return [(view, self.is_current_tab(view.href)) for view in self.listing.views if self.is_link_shown(view.href)]
 
     @property
     def headings(self) -> list[tuple[Column, str, str]]:
@@ -228,7 +228,7 @@ class ListRequest:
     def buttons(self) -> list[tuple[Link, bool]]:
         """Return the buttons beside the list's title, each with whether it is the primary one."""
         listing = self.listing
-        found = [(link, False) for link in listing.links if self.offers(link.href)]
+        found = [(link, False) for link in listing.links if self.is_link_shown(link.href)]
         found += [
             (Link(action.label, self.build_url(**{PARAMETER: name}), action.icon), name == listing.primary)
             for name, action in listing.actions.items()
@@ -270,7 +270,7 @@ def _serve_list_action(asked: ListRequest, name: str, context: Mapping[str, Any]
     if action is None:
         if name not in listing.bulk or (build := listing.bulk[name].build) is None:
             raise Http404
-        ticked = list(asked.select_ticked(listing.rows))
+        ticked = list(asked.filter_selected_rows(listing.rows))
         if not ticked:
             return ask_for_ticks(request, asked.listing.tick_name)
         action = build(ticked)
@@ -294,7 +294,7 @@ def _export_rows(asked: ListRequest, export: Export) -> HttpResponse | None:
     request, title = asked.request, asked.listing.title
     rows = asked.select_rows(asked.listing.rows if export.rows is None else export.rows)
     only_ticked = request.GET["save"] == EXPORT_TICKED
-    if only_ticked and not (rows := asked.select_ticked(rows)):
+    if only_ticked and not (rows := asked.filter_selected_rows(rows)):
         return ask_for_ticks(request, asked.listing.tick_name)
     table = export.table or asked.build_table
     discloses = export.discloses(rows) if callable(export.discloses) else export.discloses

@@ -111,8 +111,8 @@ def render_record(
 ) -> HttpResponse:
     """Render a record's page without handling actions, for a POST that answers with the record."""
     switches = get_switches()
-    links = [link for link in links if switches.keeps_link(link.href, request)]
-    if isinstance(next_step, Link) and not switches.keeps_link(next_step.href, request):
+    links = [link for link in links if switches.should_show_link(link.href, request)]
+    if isinstance(next_step, Link) and not switches.should_show_link(next_step.href, request):
         next_step = ""
     menu = build_menu(record.url, actions or {}, next_step, links)
     return render(request, record.template, {**record.context(), "subject": record, "action_menu": menu})

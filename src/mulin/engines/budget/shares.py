@@ -33,11 +33,11 @@ class _Round:
         self.level: list[list[str]] = []
         # The part of its cost that the voter who pays most must pay. It only rises, so an old one is a lower bound.
         self.parts = {key: Fraction(1, poll.ticks[key]) for key in poll.backers}
-        while self._buy():
+        while self._buy_next_option():
             pass
         self.spent = sum(poll.costs[key] for key in self.chosen)
 
-    def _price(self, key: str) -> tuple[int, int] | None:
+    def _compute_price(self, key: str) -> tuple[int, int] | None:
         """Return the cost left once poorer backers have paid all they have, and the number of voters sharing it."""
         due, payers = self.poll.costs[key] * self.scale, self.poll.ticks[key]
         purses, sizes = self.purses, self.poll.sizes
@@ -48,7 +48,7 @@ class _Round:
             payers -= sizes[group]
         return None
 
-    def _buy(self) -> bool:
+    def _buy_next_option(self) -> bool:
         """Buy the option whose cost is shared most evenly; return False if no option is affordable."""
         best: Fraction | None = None
         prices = {}
@@ -56,7 +56,7 @@ class _Round:
             # A stored part is a lower bound, so no later option can beat the best one and none needs pricing.
             if best is not None and self.parts[key] > best:
                 break
-            price = self._price(key)
+            price = self._compute_price(key)
             if price is None:
                 del self.parts[key]
                 continue
@@ -77,7 +77,7 @@ class _Round:
         del self.parts[level[0]]
         return True
 
-    def held(self, key: str) -> int:
+    def sum_backer_funds(self, key: str) -> int:
         """Return the money that an option's backers have left, rounded down."""
         groups = self.poll.backers.get(key, ())
         return sum(self.purses[group] * self.poll.sizes[group] for group in groups) // self.scale
@@ -138,7 +138,7 @@ def equal_shares(
     last = _completed(_Poll(costs, ticks, list(groups.values()), backers), money, step)
     lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in last.chosen]
     for key in sorted((key for key in costs if key not in last.chosen), key=lambda key: -ticks[key]):
-        short = costs[key] - (last.held(key) if voters else 0)
+        short = costs[key] - (last.sum_backer_funds(key) if voters else 0)
         missing = max(0, costs[key] - money + last.spent)
         lines.append(Line(key, costs[key], ticks[key], State.OUT, missing, shares_missing=short))
     ties: list[tuple[str, ...]] = []

@@ -26,20 +26,20 @@ class _Pen(BasePen):  # type: ignore[misc]
         self.pieces: list[tuple[str, tuple[Point, ...]]] = []
         self._scale = scale
 
-    def _add(self, kind: str, *points: Point) -> None:
+    def _add_path_command(self, kind: str, *points: Point) -> None:
         self.pieces.append((kind, tuple((x * self._scale, -y * self._scale) for x, y in points)))
 
     def _moveTo(self, pt: Point) -> None:  # noqa: N802 - fontTools' own names
-        self._add("M", pt)
+        self._add_path_command("M", pt)
 
     def _lineTo(self, pt: Point) -> None:  # noqa: N802
-        self._add("L", pt)
+        self._add_path_command("L", pt)
 
     def _curveToOne(self, pt1: Point, pt2: Point, pt3: Point) -> None:  # noqa: N802
-        self._add("C", pt1, pt2, pt3)
+        self._add_path_command("C", pt1, pt2, pt3)
 
     def _closePath(self) -> None:  # noqa: N802
-        self._add("Z")
+        self._add_path_command("Z")
 
 
 class Line(NamedTuple):
@@ -75,19 +75,21 @@ class Letters:
 
     def __init__(self, files: Sequence[tuple[Path | str, int]]) -> None:
         self._files = tuple(files)
-        self._drawn = lru_cache(maxsize=4000)(self._draw)
-        self.path = lru_cache(maxsize=2000)(self._path)  # forty plates of one estate repeat most of their words
+        self._drawn = lru_cache(maxsize=4000)(self._draw_glyph)
+        self.path = lru_cache(maxsize=2000)(
+            self._build_svg_path
+        )  # forty plates of one estate repeat most of their words
 
     def missing(self, text: str) -> list[str]:
         """Return the characters of a text that none of the fonts has."""
-        return [char for char in dict.fromkeys(text) if self._found(char) is None]
+        return [char for char in dict.fromkeys(text) if self._find_font_with_char(char) is None]
 
-    def _found(self, char: str) -> _Font | None:
+    def _find_font_with_char(self, char: str) -> _Font | None:
         fonts = (_font(*file) for file in self._files)  # one after the other: the first has nearly everything
         return next((font for font in fonts if ord(char) in font.names), None)
 
-    def _draw(self, char: str) -> Line:
-        font = self._found(char)
+    def _draw_glyph(self, char: str) -> Line:
+        font = self._find_font_with_char(char)
         if font is None:
             return self._drawn(GETA) if char != GETA else Line(Outline(()), 1)
         with _READING:
@@ -100,7 +102,7 @@ class Letters:
         """Return the width of a line of text; `spacing` is the letter spacing as a fraction of the size."""
         return size * (sum(self._drawn(char).wide for char in text) + spacing * max(0, len(text) - 1))
 
-    def _path(self, text: str, size: float, spacing: float, at: Point) -> str:
+    def _build_svg_path(self, text: str, size: float, spacing: float, at: Point) -> str:
         """Return the SVG path data of a line of text that begins at `at`."""
         return self.set(text, size, spacing).outline.moved(*at).data
 

@@ -106,7 +106,7 @@ class _View:
     heading: int
     scale: float
 
-    def points(self, metres: Sequence[Metres]) -> list[tuple[float, float]]:
+    def project_points(self, metres: Sequence[Metres]) -> list[tuple[float, float]]:
         return [turned(each, self.heading, self.scale) for each in metres]
 
 
@@ -114,10 +114,10 @@ def _ways(drawing: Drawing, face: Face, around: Surroundings, view: _View) -> No
     """Draw the map's background: the reachable area, water, roads with their edges, and houses."""
     colours = face.palette
     for ring in around.reached:
-        rim = _line(view.points(ring)) + path("Z")
+        rim = _line(view.project_points(ring)) + path("Z")
         drawing.fill(rim, colours.tint)
         drawing.stroke(rim, colours.line, 1.6)
-    courses = [(line.kind, points) for line in around.lines if _near(points := view.points(line.points))]
+    courses = [(line.kind, points) for line in around.lines if _near(points := view.project_points(line.points))]
     pens: dict[Course, tuple[Rgb, float, str]] = {
         "water": (WATER, 13, ""),
         "wall": (colours.line, 1.4, "2 5"),
@@ -134,7 +134,7 @@ def _ways(drawing: Drawing, face: Face, around: Surroundings, view: _View) -> No
             elif those and kind in {"way", "path"}:
                 drawing.stroke(joined(those), EDGE, pen + 1.6)
     half = max(2.0, 8 * view.scale)
-    spots = [spot for spot in view.points(around.houses) if _near([spot])]
+    spots = [spot for spot in view.project_points(around.houses) if _near([spot])]
     drawing.fill(joined(box(x - half, y - half, 2 * half, 2 * half, half / 4) for x, y in spots), HOUSE)
 
 
@@ -145,7 +145,7 @@ def _names(drawing: Drawing, around: Surroundings, view: _View, inks: tuple[Lett
     for line in around.lines:
         if line.name and line.kind in {"way", "path"}:
             pieces.setdefault(line.name, []).extend(
-                (math.dist(a, b), a, b) for a, b in pairwise(view.points(line.points))
+                (math.dist(a, b), a, b) for a, b in pairwise(view.project_points(line.points))
             )
     for name, found in pieces.items():
         wide = letters.wide(name, NAME, 0.1)
@@ -172,7 +172,7 @@ def _goals(drawing: Drawing, face: Face, around: Surroundings, view: _View) -> l
     A tile that had to move away from its spot is tied to it by a line.
     """
     colours, taken = face.palette, [HERE]
-    for goal, spot in zip(around.goals, view.points([goal.at for goal in around.goals]), strict=True):
+    for goal, spot in zip(around.goals, view.project_points([goal.at for goal in around.goals]), strict=True):
         x, y = _free(spot, taken)
         taken.append((x, y))
         if math.dist((x, y), spot) > TILE / 2:

@@ -40,22 +40,22 @@ class Outline:
     def __add__(self, other: Outline) -> Outline:
         return Outline(self.pieces + other.pieces)
 
-    def _each(self, change: Callable[[float, float], Point]) -> Outline:
+    def _transform_points(self, change: Callable[[float, float], Point]) -> Outline:
         return Outline(tuple((kind, tuple(change(x, y) for x, y in points)) for kind, points in self.pieces))
 
     def turned(self, degrees: float) -> Outline:
         """Return the outline rotated clockwise round the origin."""
         cos, sin = math.cos(math.radians(degrees)), math.sin(math.radians(degrees))
-        return self._each(lambda x, y: (x * cos - y * sin, x * sin + y * cos))
+        return self._transform_points(lambda x, y: (x * cos - y * sin, x * sin + y * cos))
 
     def moved(self, right: float, down: float) -> Outline:
         """Return the outline shifted right and down."""
-        return self._each(lambda x, y: (x + right, y + down))
+        return self._transform_points(lambda x, y: (x + right, y + down))
 
     def scaled(self, wide: float, high: float | None = None) -> Outline:
         """Return the outline scaled from the origin; a factor of -1 mirrors it."""
         tall = wide if high is None else high
-        return self._each(lambda x, y: (x * wide, y * tall))
+        return self._transform_points(lambda x, y: (x * wide, y * tall))
 
     @property
     def data(self) -> str:

@@ -88,5 +88,5 @@ def administer(draft: Draft, command: Command) -> Result:
     if refused:
         return refused
     group = Group(draft, command, None, settings_basis(command))
-    group.account(command.kind)
+    group.write_account_row(command.kind)
     return Posted(tuple(group.rows))

@@ -48,117 +48,117 @@ class _Audit:
         self.number = 0
         self.first = 0
 
-    def say(self, code: str, number: int, detail: str = "") -> None:
+    def add_finding(self, code: str, number: int, detail: str = "") -> None:
         self.found.append(Finding(code, number, detail))
 
-    def standing(self, row: Row) -> bool:
+    def is_row_in_effect(self, row: Row) -> bool:
         """Return whether a visit's row is still in effect, judging only by reversals and settlements."""
         if row.number in self.reversed_by:
             return False
         answer = self.settled_by.get(row.number)
         return answer is None or (self.rows[answer].phase == "settled" and answer not in self.reversed_by)
 
-    def take(self, row: Row) -> None:
-        self._chain(row)
-        self._references(row)
+    def check_row(self, row: Row) -> None:
+        self._check_hash_chain(row)
+        self._check_references_and_approval(row)
         if row.first != self.first:
-            self._ceilings()
+            self._check_ceilings()
         self.first = row.first
         try:
             carry_out(self.accounts, row)
         except (KeyError, ValueError, TypeError):
-            self.say("account", row.number, f"src={row.src} dst={row.dst}")
+            self.add_finding("account", row.number, f"src={row.src} dst={row.dst}")
         else:
-            self._sides(row)
+            self._check_account_balances(row)
         if row.visit is not None:
-            self._visit(row)
+            self._check_visit_reuse_and_overlap(row)
         self.rows[row.number] = row
 
-    def _chain(self, row: Row) -> None:
+    def _check_hash_chain(self, row: Row) -> None:
         if row.number != self.number + 1:
-            self.say("gap", row.number, f"after={self.number}")
+            self.add_finding("gap", row.number, f"after={self.number}")
         try:
             expected = link(self.head, body(row))
         except NotCanonical:
             expected = ""
         if row.hash != expected:
-            self.say("hash", row.number)
+            self.add_finding("hash", row.number)
         if row.key in self.keys:
-            self.say("key", row.number, row.key)
+            self.add_finding("key", row.number, row.key)
         self.keys.add(row.key)
         self.number, self.head = row.number, row.hash
 
-    def _references(self, row: Row) -> None:
+    def _check_references_and_approval(self, row: Row) -> None:
         for name, table in (("reverses", self.reversed_by), ("settles", self.settled_by)):
             target = row.reverses if name == "reverses" else row.settles
             if target is None:
                 continue
             there = self.rows.get(target)
             if there is None or target in table or there.minutes != row.minutes:
-                self.say("reference", row.number, f"{name}={target}")
+                self.add_finding("reference", row.number, f"{name}={target}")
             table[target] = row.number
         if row.kind == "reversal" and row.reverses is None:
-            self.say("reference", row.number, "reverses=None")
+            self.add_finding("reference", row.number, "reverses=None")
         kind = TRANSFERS.get(row.kind)
         if kind is not None and kind.approval and row.phase in {"posted", "settled"}:
             first = self.rows.get(row.settles) if row.settles is not None else row
             # A key with "#" marks a row that the engine added to a command; only the command's own row needs
             # approval.
             if "#" not in row.key and (first is None or first.approved_by in {"", first.made_by, first.helper}):
-                self.say("approval", row.number)
+                self.add_finding("approval", row.number)
             if kind.evidence and row.phase == "posted" and row.visit is None:
-                self.say("visit", row.number, "none")
+                self.add_finding("visit", row.number, "none")
 
-    def _sides(self, row: Row) -> None:
+    def _check_account_balances(self, row: Row) -> None:
         stated = [(row.src, row.src_seq, row.src_after), (row.dst, row.dst_seq, row.dst_after)]
         for number, seq, after in stated:
             if number is None:
                 continue
             account = self.accounts[number]
             if account.seq != seq:
-                self.say("sequence", row.number, f"account={number} stated={seq} counted={account.seq}")
+                self.add_finding("sequence", row.number, f"account={number} stated={seq} counted={account.seq}")
             if account.posted != after:
-                self.say("balance", row.number, f"account={number} stated={after} counted={account.posted}")
+                self.add_finding("balance", row.number, f"account={number} stated={after} counted={account.posted}")
             if account.room is not None and account.room < 0:
-                self.say("floor", row.number, f"account={number} room={account.room}")
+                self.add_finding("floor", row.number, f"account={number} room={account.room}")
 
-    def _ceilings(self) -> None:
+    def _check_ceilings(self) -> None:
         """Check account ceilings after a command's last row, when any surplus has gone to the pool."""
         last = self.rows.get(self.number - 1)
         for number in () if last is None else (last.src, last.dst):
             account = self.accounts.get(number or 0)
             if account is not None and account.ceiling is not None and account.posted > account.ceiling:
-                self.say("ceiling", self.number - 1, f"account={number}")
+                self.add_finding("ceiling", self.number - 1, f"account={number}")
 
-    def _visit(self, row: Row) -> None:
+    def _check_visit_reuse_and_overlap(self, row: Row) -> None:
         earlier = self.visits.get(row.visit or "")
-        if earlier is not None and self.standing(earlier):
-            self.say("visit", row.number, f"row={earlier.number}")
+        if earlier is not None and self.is_row_in_effect(earlier):
+            self.add_finding("visit", row.number, f"row={earlier.number}")
         self.visits[row.visit or ""] = row
         began, ended = row.began or 0, row.ended or 0
         others = self.services.setdefault(row.helper or "", [])
         for other in others:
-            if (other.began or 0) < ended and began < (other.ended or 0) and self.standing(other):
-                self.say("overlap", row.number, f"row={other.number}")
+            if (other.began or 0) < ended and began < (other.ended or 0) and self.is_row_in_effect(other):
+                self.add_finding("overlap", row.number, f"row={other.number}")
         others.append(row)
 
-    def end(self, balances: Iterable[Account]) -> None:
+    def check_final_balances(self, balances: Iterable[Account]) -> None:
         self.number += 1
-        self._ceilings()
+        self._check_ceilings()
         accounts = self.accounts.values()
         total = sum(account.posted for account in accounts)
         if total:
-            self.say("sum", self.number, f"sum={total}")
+            self.add_finding("sum", self.number, f"sum={total}")
         if sum(account.held_in - account.held_out for account in accounts):
-            self.say("held", self.number)
+            self.add_finding("held", self.number)
         owed = sum(account.owed for account in accounts)
         lent = -sum(account.posted for account in accounts if account.kind == "debt")
         if owed != lent:
-            self.say("owed", self.number, f"owed={owed} lent={lent}")
+            self.add_finding("owed", self.number, f"owed={owed} lent={lent}")
         stored = {account.id: account for account in balances}
         for number in sorted(stored.keys() | self.accounts.keys()):
             if stored.get(number) != self.accounts.get(number):
-                self.say("stored", number, f"stored={stored.get(number)} counted={self.accounts.get(number)}")
+                self.add_finding("stored", number, f"stored={stored.get(number)} counted={self.accounts.get(number)}")
 
 
 def audit(rows: Iterable[Row], balances: Sequence[Account], head: tuple[int, str] | None = None) -> list[Finding]:
@@ -186,8 +186,8 @@ def audit(rows: Iterable[Row], balances: Sequence[Account], head: tuple[int, str
     """
     work = _Audit()
     for row in rows:
-        work.take(row)
+        work.check_row(row)
     if head is not None and head != (work.number, work.head):
-        work.say("hash", work.number, f"head={head}")
-    work.end(balances)
+        work.add_finding("hash", work.number, f"head={head}")
+    work.check_final_balances(balances)
     return work.found

@@ -33,9 +33,9 @@ class MemoryStore:
         try:
             yield
         except BaseException:
-            self._whole.back(mark)
+            self._whole.roll_back_to(mark)
             raise
-        self._whole.forget()
+        self._whole.clear_undo_log()
 
     def load_locked(self, wanted: Needs) -> State:
         """Return the part of the ledger that `wanted` names."""
@@ -68,11 +68,11 @@ class MemoryStore:
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:  # noqa: ARG002
         """Store new journal rows and changed accounts."""
         for row in rows:
-            self._whole.enter(row)
+            self._whole.index_row(row)
         for account in accounts:
-            self._whole.put(self._whole.accounts, account.id, account)
+            self._whole.set_with_undo(self._whole.accounts, account.id, account)
             if account.kind in {"issue", "debt"}:
-                self._whole.put(self._whole.roles, account.kind, account.id)
+                self._whole.set_with_undo(self._whole.roles, account.kind, account.id)
 
     def find(self, keys: Sequence[str]) -> dict[str, Row]:
         """Return the journal rows that have the given idempotency keys."""

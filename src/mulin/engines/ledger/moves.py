@@ -68,13 +68,13 @@ class Group:
         self.extra = 0
         self.rows: list[Row] = []
 
-    def _key(self, *, main: bool) -> str:
+    def _next_row_key(self, *, main: bool) -> str:
         if main:
             return self.command.key
         self.extra += 1
         return f"{self.command.key}#{self.extra}"
 
-    def move(
+    def write_transfer_row(
         self,
         kind: str,
         src: int,
@@ -93,8 +93,8 @@ class Group:
         left, right = sides(draft.accounts[src], draft.accounts[dst], phase, minutes)
         if phase in {"posted", "settled"}:
             left, right = debts(kind, left, right, minutes)
-        draft.put(draft.accounts, src, left)
-        draft.put(draft.accounts, dst, right)
+        draft.set_with_undo(draft.accounts, src, left)
+        draft.set_with_undo(draft.accounts, dst, right)
         visit = command.visit if turn is not None else None
         service = (
             (visit.id, turn, visit.helper, visit.beneficiary, visit.checkin, visit.checkout) if visit else (None,) * 6
@@ -102,7 +102,7 @@ class Group:
         row = draft.append(
             (
                 draft.number + 1,
-                self._key(main=main),
+                self._next_row_key(main=main),
                 kind,
                 phase,
                 src,
@@ -127,7 +127,7 @@ class Group:
         self.rows.append(row)
         return row
 
-    def account(self, kind: str) -> Row:
+    def write_account_row(self, kind: str) -> Row:
         """Write the journal row of an account command and update the account."""
         draft, command = self.draft, self.command
         before = draft.accounts.get(command.src)
@@ -139,10 +139,10 @@ class Group:
                 *(self.first, None, command.made_by, command.approved_by, command.at, None, self.basis),
             )
         )
-        draft.put(draft.accounts, command.src, account_after(before, row))
+        draft.set_with_undo(draft.accounts, command.src, account_after(before, row))
         if row.kind == "open":
             opened = draft.accounts[command.src]
             if opened.kind in {"issue", "debt"}:
-                draft.put(draft.roles, opened.kind, opened.id)
+                draft.set_with_undo(draft.roles, opened.kind, opened.id)
         self.rows.append(row)
         return row

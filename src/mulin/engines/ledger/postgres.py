@@ -76,7 +76,7 @@ class PostgresStore:
     def load_locked(self, wanted: Needs) -> State:
         """Lock the ledger's head row, which serialises all writers, and load the part that `wanted` names."""
         begin = "BEGIN; " if self._own and self.connection.autocommit else ""
-        answer = self._run(
+        answer = self._execute_in_one_round_trip(
             f"{begin}SELECT {self._prefix}_load(%s::bigint[], %s::text[], %s::text[], %s::text[], %s, %s)",
             *map(list, (wanted.accounts, wanted.keys, wanted.visits, wanted.helpers)),
             wanted.since,
@@ -112,9 +112,9 @@ class PostgresStore:
         text = f"SELECT {prefix}_flush(%s::{prefix}_row[], %s::{prefix}_account[], {'%s::bigint[], ' * 6}%s, %s, %s)"
         values = list(rows), others, *columns, self._loaded.number, last.number, last.hash
         self._ahead.close()
-        self._run(f"{text}; {_COMMIT}" if self._own else text, *values)
+        self._execute_in_one_round_trip(f"{text}; {_COMMIT}" if self._own else text, *values)
 
-    def _run(self, text: str, *values: Any) -> psycopg.Cursor[Any]:
+    def _execute_in_one_round_trip(self, text: str, *values: Any) -> psycopg.Cursor[Any]:
         """Send several SQL statements in one round trip, which requires binding their values on the client."""
         from psycopg import ClientCursor  # noqa: PLC0415 - a ledger on SQLite needs no driver
 
@@ -123,25 +123,25 @@ class PostgresStore:
     def find(self, keys: Sequence[str]) -> dict[str, Row]:
         """Return the journal rows that have the given idempotency keys."""
         text = f"SELECT {ROW_COLUMNS} FROM {self._prefix}_row WHERE key = ANY(%s::text[])"  # noqa: S608 - table name
-        return {row[1]: Row(*row) for row in self._read(text, list(keys))}
+        return {row[1]: Row(*row) for row in self._run_read_query(text, list(keys))}
 
     def rows(self, after: int = 0) -> Iterator[Row]:
         """Iterate over the journal's rows in order, starting after row number `after`."""
         text = f"SELECT {ROW_COLUMNS} FROM {self._prefix}_row WHERE number > %s ORDER BY number"  # noqa: S608
-        return (Row(*row) for row in self._read(text, after))
+        return (Row(*row) for row in self._run_read_query(text, after))
 
     def accounts(self) -> list[Account]:
         """Return all ledger accounts, ordered by number."""
         text = f"SELECT {ACCOUNT_COLUMNS} FROM {self._prefix}_account ORDER BY id"  # noqa: S608
-        return [Account(*values) for values in self._read(text)]
+        return [Account(*values) for values in self._run_read_query(text)]
 
     def head(self) -> tuple[int, str]:
         """Return the number and hash of the journal's last row."""
         text = f"SELECT number, hash FROM {self._prefix}_head"  # noqa: S608
-        number, last = self._read(text)[0]
+        number, last = self._run_read_query(text)[0]
         return number, last
 
-    def _read(self, text: str, *values: Any) -> list[tuple[Any, ...]]:
+    def _run_read_query(self, text: str, *values: Any) -> list[tuple[Any, ...]]:
         """Run a query and fetch its rows without leaving a transaction open."""
         idle = self.connection.info.transaction_status == _IDLE
         answer = self.connection.execute(text.encode(), values).fetchall()

@@ -67,7 +67,7 @@ def step(draft: Draft, command: Command | None) -> Result:
     else:
         result = reversal(draft, command)
     if isinstance(result, Refused):
-        draft.back(mark)
+        draft.roll_back_to(mark)
     return result
 
 
@@ -108,14 +108,14 @@ def _chain(draft: Draft, commands: Sequence[Command | None]) -> list[Result]:
     for position, command in enumerate(commands):
         result = step(draft, command)
         if isinstance(result, Refused):
-            draft.back(mark)
+            draft.roll_back_to(mark)
             others: list[Result] = [Refused("linked", f"position={position}") for _ in commands]
             others[position] = result
             return others
         results.append(result)
     known = sum(isinstance(result, Exists) for result in results)
     if 0 < known < len(results):
-        draft.back(mark)
+        draft.roll_back_to(mark)
         return [Refused("linked_partly_known", f"known={known}") for _ in commands]
     return results
 

@@ -58,6 +58,6 @@ def replay(rows: Iterable[Row], policies: tuple[Policy, ...] = ()) -> State:
     draft = Draft(State(policies))
     for row in rows:
         carry_out(draft.accounts, row)
-        draft.enter(row)
-        draft.forget()
+        draft.index_row(row)
+        draft.clear_undo_log()
     return draft.freeze()

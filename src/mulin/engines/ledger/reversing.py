@@ -38,8 +38,8 @@ def _undo(group: Group, row: Row) -> Refused | None:
     if room is not None and room < minutes:
         if "debt" not in draft.roles:
             return Refused("no_account", "kind=debt")
-        group.move("debt", draft.roles["debt"], payer, minutes - max(0, room), main=False)
-    group.move("reversal", payer, receiver, minutes, main=main, reverses=row.number)
+        group.write_transfer_row("debt", draft.roles["debt"], payer, minutes - max(0, room), main=False)
+    group.write_transfer_row("reversal", payer, receiver, minutes, main=main, reverses=row.number)
     return spill(group, receiver, minutes, None) if main else None
 
 

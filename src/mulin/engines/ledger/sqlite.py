@@ -88,26 +88,26 @@ class SqliteStore:
                 self.connection.execute("ROLLBACK")
             raise
 
-    def _all(self, name: str, *values: Any) -> list[tuple[Any, ...]]:
+    def _run_named_query(self, name: str, *values: Any) -> list[tuple[Any, ...]]:
         return self.connection.execute(self._sql[name], values).fetchall()
 
     def load_locked(self, wanted: Needs) -> State:
         """Load the part of the ledger that `wanted` names; the immediate transaction serves as the lock."""
-        rows = self._all("rows", json.dumps(wanted.keys))
+        rows = self._run_named_query("rows", json.dumps(wanted.keys))
         numbers = json.dumps([row[0] for row in rows])
         ids = {*wanted.accounts} | {account for row in rows for account in row[4:6] if account is not None}
         if wanted.roles:
-            ids |= {account for (account,) in self._all("roles")}
-        ids |= {pool for (pool,) in self._all("pools", json.dumps(sorted(ids)))}
+            ids |= {account for (account,) in self._run_named_query("roles")}
+        ids |= {pool for (pool,) in self._run_named_query("pools", json.dumps(sorted(ids)))}
         helpers = json.dumps(wanted.helpers)
         return assemble(
             self.policies,
-            head=self._all("head")[0],
-            accounts=self._all("accounts", json.dumps(sorted(ids))),
+            head=self._run_named_query("head")[0],
+            accounts=self._run_named_query("accounts", json.dumps(sorted(ids))),
             rows=rows,
-            answers=self._all("answers", numbers, numbers) if rows else (),
-            uses=self._all("uses", json.dumps(wanted.visits)) if wanted.visits else (),
-            services=self._all("services", helpers, wanted.since) if wanted.helpers else (),
+            answers=self._run_named_query("answers", numbers, numbers) if rows else (),
+            uses=self._run_named_query("uses", json.dumps(wanted.visits)) if wanted.visits else (),
+            services=self._run_named_query("services", helpers, wanted.since) if wanted.helpers else (),
         )
 
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:  # noqa: ARG002
@@ -123,7 +123,7 @@ class SqliteStore:
 
     def find(self, keys: Sequence[str]) -> dict[str, Row]:
         """Return the journal rows that have the given idempotency keys."""
-        return {row[1]: Row(*row) for row in self._all("find", json.dumps(list(keys)))}
+        return {row[1]: Row(*row) for row in self._run_named_query("find", json.dumps(list(keys)))}
 
     def rows(self, after: int = 0) -> Iterator[Row]:
         """Iterate over the journal's rows in order, starting after row number `after`."""
@@ -131,9 +131,9 @@ class SqliteStore:
 
     def accounts(self) -> list[Account]:
         """Return all ledger accounts, ordered by number."""
-        return [Account(*values) for values in self._all("all_accounts")]
+        return [Account(*values) for values in self._run_named_query("all_accounts")]
 
     def head(self) -> tuple[int, str]:
         """Return the number and hash of the journal's last row."""
-        number, last = self._all("head")[0]
+        number, last = self._run_named_query("head")[0]
         return number, last

@@ -116,7 +116,7 @@ class Draft:
         """Return a savepoint to which the draft can be rolled back."""
         return len(self._undo), self.number, self.head
 
-    def back(self, mark: tuple[int, int, str]) -> None:
+    def roll_back_to(self, mark: tuple[int, int, str]) -> None:
         """Undo every change made to the draft since a savepoint."""
         length, number, self.head = mark
         for written in range(number + 1, self.number + 1):
@@ -129,11 +129,11 @@ class Draft:
             else:
                 table[key] = old
 
-    def forget(self) -> None:
+    def clear_undo_log(self) -> None:
         """Drop the undo log, making the changes so far permanent."""
         self._undo.clear()
 
-    def put(self, table: dict[Any, Any], key: Any, value: Any) -> None:
+    def set_with_undo(self, table: dict[Any, Any], key: Any, value: Any) -> None:
         """Set one entry of a dictionary and record its old value in the undo log."""
         self._undo.append((table, key, table.get(key, _ABSENT)))
         table[key] = value
@@ -153,7 +153,7 @@ class Draft:
             self.head,
         )
 
-    def journal(self, after: int, until: int) -> list[Row]:
+    def list_rows_between(self, after: int, until: int) -> list[Row]:
         """Return the journal rows numbered from `after` + 1 to `until`, in order."""
         return [self.rows[number] for number in range(after + 1, until + 1)]
 
@@ -161,36 +161,36 @@ class Draft:
         """Hash a new row onto the journal's chain and add it to the draft's indexes."""
         text = write(values)  # `well_formed` has looked at them
         row = Row._make((*values, link(self.head, text)))
-        self.enter(row)
+        self.index_row(row)
         self.texts[row.number] = text
         return row
 
-    def enter(self, row: Row) -> None:
+    def index_row(self, row: Row) -> None:
         """Add a finished row to the draft and its indexes, without checking rules or computing a hash."""
         self.number, self.head = row.number, row.hash
         self.rows[row.number] = row
         self.keys[row.key] = row.number
         if row.reverses is not None:
-            self.put(self.reversed_by, row.reverses, row.number)
-            self._lapse(self.rows[row.reverses])
+            self.set_with_undo(self.reversed_by, row.reverses, row.number)
+            self._release_visit(self.rows[row.reverses])
         if row.settles is not None:
-            self.put(self.settled_by, row.settles, row.number)
+            self.set_with_undo(self.settled_by, row.settles, row.number)
             if row.phase != "settled":
-                self._lapse(self.rows[row.settles])
+                self._release_visit(self.rows[row.settles])
         if row.visit is not None:
-            self.put(self.visits, row.visit, Use(row.turn or 1, live=True))
+            self.set_with_undo(self.visits, row.visit, Use(row.turn or 1, live=True))
             service = Service(row.number, row.served or "", row.began or 0, row.ended or 0, row.minutes, row.at)
-            self.put(self.services, row.helper, (*self.services.get(row.helper or "", ()), service))
+            self.set_with_undo(self.services, row.helper, (*self.services.get(row.helper or "", ()), service))
 
-    def _lapse(self, row: Row) -> None:
+    def _release_visit(self, row: Row) -> None:
         """Release the visit of a reversed, voided or expired row, so that the visit can earn again."""
         origin = row if row.settles is None else self.rows[row.settles]
         if origin.visit is None:
             return
         use = self.visits.get(origin.visit)
         if use is not None and use.turn == origin.turn:
-            self.put(self.visits, origin.visit, Use(use.turn, live=False))
+            self.set_with_undo(self.visits, origin.visit, Use(use.turn, live=False))
         helper = origin.helper or ""
         if helper in self.services:
             standing = tuple(service for service in self.services[helper] if service.number != origin.number)
-            self.put(self.services, helper, standing)
+            self.set_with_undo(self.services, helper, standing)

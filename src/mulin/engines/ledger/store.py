@@ -148,10 +148,10 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
         for result in steps(draft, sound, linked):
             results.append(result)
             if draft.number > written + PART:  # the last part is left for the accounts to go with
-                store.flush(draft.journal(written, written + PART), (), draft.texts)
+                store.flush(draft.list_rows_between(written, written + PART), (), draft.texts)
                 written += PART
         if draft.number > written:
-            journal = draft.journal(before, draft.number)
+            journal = draft.list_rows_between(before, draft.number)
             touched = {row.src for row in journal} | {row.dst for row in journal if row.dst is not None}
             changed = [draft.accounts[number] for number in sorted(touched)]
             store.flush(journal[written - before :], changed, draft.texts)

@@ -47,7 +47,7 @@ def spill(group: Group, account: int, minutes: int, store_cap: int | None) -> Re
     if pool.space is not None and excess > pool.space:
         return Refused("ceiling", f"account={pool.id} space={pool.space}")
     if excess > 0:
-        group.move("surplus", account, holder.pool, excess, main=False)
+        group.write_transfer_row("surplus", account, holder.pool, excess, main=False)
     return None
 
 
@@ -155,9 +155,11 @@ def _write(draft: Draft, command: Command, policy: Policy, src: Account) -> Resu
         use = draft.visits.get(command.visit.id)
         turn = 1 if use is None else use.turn + 1
     phase = "posted" if until is None else "held"
-    group.move(command.kind, src.id, command.dst, command.minutes, main=True, phase=phase, turn=turn, until=until)
+    group.write_transfer_row(
+        command.kind, src.id, command.dst, command.minutes, main=True, phase=phase, turn=turn, until=until
+    )
     if command.kind == "writeoff":
-        group.move("repay", command.dst, draft.roles["debt"], command.minutes, main=False)
+        group.write_transfer_row("repay", command.dst, draft.roles["debt"], command.minutes, main=False)
     if phase == "posted" and command.kind in CREDITS_WITH_SURPLUS:
         refused = spill(group, command.dst, command.minutes, policy.store_cap)
         if refused:
@@ -210,7 +212,7 @@ def second_step(draft: Draft, command: Command) -> Result:
         return refused
     group = Group(draft, command, row.policy, basis_of(command))
     phase = SECOND_STEPS[command.kind]
-    group.move(row.kind, row.src, row.dst, row.minutes, main=True, phase=phase, settles=number)
+    group.write_transfer_row(row.kind, row.src, row.dst, row.minutes, main=True, phase=phase, settles=number)
     if phase == "settled" and row.kind in CREDITS_WITH_SURPLUS:
         policy = next((policy for policy in draft.policies if policy.id == row.policy), None)
         refused = spill(group, row.dst, row.minutes, None if policy is None else policy.store_cap)

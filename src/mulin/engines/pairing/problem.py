@@ -60,11 +60,11 @@ class Problem:
     nodes: Sequence[int] | None = None
 
     def __post_init__(self) -> None:
-        for wrong, what in self._flaws():
+        for wrong, what in self._list_validation_checks():
             if wrong:
                 raise ValueError(what)
 
-    def _flaws(self) -> list[tuple[bool, str]]:
+    def _list_validation_checks(self) -> list[tuple[bool, str]]:
         edges, helpers, households = len(self.rows), len(self.helpers), len(self.households)
         integers = (self.rows, self.cols, self.cost, self.capacity, self.risk)
         if any(array.dtype != np.int64 or array.ndim != 1 for array in integers):
@@ -82,7 +82,7 @@ class Problem:
         step = np.diff(self.rows) * max(1, helpers) + np.diff(self.cols)
         return [
             (bool((np.diff(self.rows) < 0).any()), "edges must ascend by household"),
-            (bool((step == 0).any()) or not self._distinct(), "two edges join the same two"),
+            (bool((step == 0).any()) or not self._are_edges_distinct(), "two edges join the same two"),
             (not loads or loads[0] < 0 or list(loads) != sorted(loads), "load_cost must ascend from 0 or more"),
             (bool(((self.capacity < 0) | (self.capacity > len(loads))).any()), "capacity outside load_cost"),
             (bool(((self.risk < 1) | (self.risk > CLASSES)).any()), f"risk outside 1 to {CLASSES}"),
@@ -103,7 +103,7 @@ class Problem:
         object.__setattr__(other, "capacity", capacity)
         return other
 
-    def _distinct(self) -> bool:
+    def _are_edges_distinct(self) -> bool:
         keys = self.rows * max(1, len(self.helpers)) + self.cols
         return bool((np.diff(np.sort(keys)) > 0).all())  # several times quicker than np.unique
 

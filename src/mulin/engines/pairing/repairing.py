@@ -82,22 +82,22 @@ def repair(
     if again:
         gone |= np.isin(problem.rows[plan.edges], list(again))
     orphans = [(int(problem.rows[edge]), int(problem.cols[edge])) for edge in plan.edges[gone].tolist()]
-    work.begin(plan.edges[~gone])
+    work.set_initial_pairs(plan.edges[~gone])
     freed = {helper for household, helper in orphans if household in again}
     waiting = _renewed(work, again)
     joined = [place for place, name in enumerate(problem.helpers) if name in join] if join else []
     chains = [
         chain
         for household, helper in sorted(orphans, key=lambda pair: (-int(problem.risk[pair[0]]), pair))
-        if (chain := _chain(problem, cost, work.place(household), {household: helper})).moves
+        if (chain := _chain(problem, cost, work.assign_helper_to(household), {household: helper})).moves
     ]
     for household in waiting:
-        path = work.place(household)
+        path = work.assign_helper_to(household)
         chains += [_chain(problem, cost, path, {})] if path else []
     for helper in joined:
-        work.offer(helper)
+        work.raise_helper_price(helper)
     for helper in dict.fromkeys((*joined, *sorted(freed))):
-        while (better := work.fill(helper)) is not None:
+        while (better := work.fill_free_slot(helper)) is not None:
             chains.append(_chain(problem, cost, better, {}))
     prices = (work.price[HOUSEHOLD], work.price[HELPER])
     return Plan(work.edges(), *prices, "repair", plan.stability, tuple(chains), left)

@@ -46,9 +46,9 @@ class Residual:
         self._edges_of: dict[int, Ints] = {}
         self._at_helper: dict[int, dict[int, int]] = {}
         self._of_household: dict[int, dict[int, int]] = {}
-        self._begin(np.zeros(0, np.int64))
+        self._index_initial_pairs(np.zeros(0, np.int64))
 
-    def _begin(self, edges: Ints) -> None:
+    def _index_initial_pairs(self, edges: Ints) -> None:
         self._given = edges
         self._given_rows = self.problem.rows[edges]
         cols = self.problem.cols[edges]
@@ -56,11 +56,11 @@ class Residual:
         self._given_cols = self.problem.cols[self._given_by_helper]
         self._changed: dict[int, bool] = {}
 
-    def begin(self, edges: Ints) -> None:
+    def set_initial_pairs(self, edges: Ints) -> None:
         """Start from the given pairs (edges ascending), which are read only when a search reaches them."""
-        self._begin(edges)
+        self._index_initial_pairs(edges)
 
-    def at_helper(self, helper: int) -> dict[int, int]:
+    def get_households_of(self, helper: int) -> dict[int, int]:
         """Return a helper's households, each with its edge."""
         if helper not in self._at_helper:
             low, high = np.searchsorted(self._given_cols, (helper, helper + 1))
@@ -68,7 +68,7 @@ class Residual:
             self._at_helper[helper] = dict(zip(self.problem.rows[edges].tolist(), edges.tolist(), strict=True))
         return self._at_helper[helper]
 
-    def of_household(self, household: int) -> dict[int, int]:
+    def get_helpers_of(self, household: int) -> dict[int, int]:
         """Return a household's helpers, each with its edge."""
         if household not in self._of_household:
             low, high = np.searchsorted(self._given_rows, (household, household + 1))
@@ -76,17 +76,17 @@ class Residual:
             self._of_household[household] = dict(zip(self.problem.cols[edges].tolist(), edges.tolist(), strict=True))
         return self._of_household[household]
 
-    def pair(self, edge: int) -> None:
+    def add_pair(self, edge: int) -> None:
         """Pair the helper and the household of an edge."""
         household, helper = int(self.problem.rows[edge]), int(self.problem.cols[edge])
-        self.at_helper(helper)[household] = edge
-        self.of_household(household)[helper] = edge
+        self.get_households_of(helper)[household] = edge
+        self.get_helpers_of(household)[helper] = edge
         self._changed[edge] = True
 
-    def part(self, edge: int) -> None:
+    def remove_pair(self, edge: int) -> None:
         """Separate the helper and the household of an edge."""
         household, helper = int(self.problem.rows[edge]), int(self.problem.cols[edge])
-        del self.at_helper(helper)[household], self.of_household(household)[helper]
+        del self.get_households_of(helper)[household], self.get_helpers_of(household)[helper]
         self._changed[edge] = False
 
     def edges(self) -> Ints:
@@ -95,30 +95,30 @@ class Residual:
         new = np.array([edge for edge, there in self._changed.items() if there], np.int64)
         return np.union1d(np.setdiff1d(self._given, gone), new).astype(np.int64)
 
-    def load(self, helper: int) -> int:
+    def count_households_of(self, helper: int) -> int:
         """Return the number of households a helper has."""
-        return len(self.at_helper(helper))
+        return len(self.get_households_of(helper))
 
-    def _next_load(self, helper: int) -> int | None:
-        load = self.load(helper)
+    def _get_marginal_load_cost(self, helper: int) -> int | None:
+        load = self.count_households_of(helper)
         return self.problem.load_cost[load] if load < int(self.problem.capacity[helper]) else None
 
-    def _out(self, node: Node) -> Iterator[Arc]:
+    def _iter_outgoing_arcs(self, node: Node) -> Iterator[Arc]:
         """Yield the residual arcs out of a node, with their reduced costs."""
         kind, place = node
         price = int(self.price[kind][place])
         if kind == HELPER:
-            load = self._next_load(place)
+            load = self._get_marginal_load_cost(place)
             if load is not None:
                 yield GOAL, load - price, -1
-            for household, edge in self.at_helper(place).items():
+            for household, edge in self.get_households_of(place).items():
                 back = int(self.price[HOUSEHOLD][household]) - int(self.cost[edge]) - price
                 yield (HOUSEHOLD, household), back + self.toll, edge
             return
         begin, end = int(self.problem.start[place]), int(self.problem.start[place + 1])
         cols = self.problem.cols[begin:end]
         reduced = (self.cost[begin:end] + self.price[HELPER][cols] - price).tolist()
-        mine = self.of_household(place)
+        mine = self.get_helpers_of(place)
         for offset, helper in enumerate(cols.tolist()):
             if helper not in mine and self.problem.capacity[helper]:
                 yield (HELPER, helper), reduced[offset], begin + offset
@@ -126,31 +126,31 @@ class Residual:
         if left_out < int(self.problem.demand[place]):
             yield GOAL, self.problem.unmet_cost(place, left_out) - price, -1
 
-    def _into(self, node: Node) -> Iterator[Arc]:
+    def _iter_incoming_arcs(self, node: Node) -> Iterator[Arc]:
         """Yield the residual arcs into a node; an arc from the sink unloads a helper or serves an unmet need."""
         kind, place = node
         price = int(self.price[kind][place])
         if kind == HELPER:
             if place not in self._edges_of:
                 self._edges_of[place] = np.flatnonzero(self.problem.cols == place)
-            mine = self.at_helper(place)
+            mine = self.get_households_of(place)
             for edge in self._edges_of[place].tolist():
                 household = int(self.problem.rows[edge])
                 if household not in mine:
                     reduced = int(self.cost[edge]) + price - int(self.price[HOUSEHOLD][household])
                     yield (HOUSEHOLD, household), reduced, edge
-            load = self.load(place)
+            load = self.count_households_of(place)
             if load:
                 yield GOAL, price - self.problem.load_cost[load - 1], -1
             return
-        for helper, edge in self.of_household(place).items():
+        for helper, edge in self.get_helpers_of(place).items():
             reduced = price - int(self.cost[edge]) - int(self.price[HELPER][helper])
             yield (HELPER, helper), reduced + self.toll, edge
         left_out = int(self.unmet[place])
         if left_out:
             yield GOAL, price - self.problem.unmet_cost(place, left_out - 1), -1
 
-    def _search(
+    def _run_dijkstra(
         self, origin: Node, arcs: Callable[[Node], Iterator[Arc]]
     ) -> tuple[dict[Node, int], dict[Node, tuple[Node, int]]]:
         best, done = {origin: 0}, dict[Node, int]()
@@ -164,7 +164,7 @@ class Residual:
             if node == GOAL:
                 break
             for target, reduced, edge in arcs(node):
-                if node == origin and target == GOAL and arcs == self._into:
+                if node == origin and target == GOAL and arcs == self._iter_incoming_arcs:
                     continue  # out of the sink into the free slot and back is no move
                 # A toll may have left prices a little off; a cost below 0 then counts as 0.
                 reach = distance + max(0, reduced)
@@ -175,7 +175,7 @@ class Residual:
         return done, came
 
     @staticmethod
-    def _path(origin: Node, came: dict[Node, tuple[Node, int]]) -> tuple[list[int], Node]:
+    def _trace_path(origin: Node, came: dict[Node, tuple[Node, int]]) -> tuple[list[int], Node]:
         """Return the edges of the path from the sink back to the origin, and the node next to the sink."""
         node, edge = came[GOAL]
         beside, path = node, []
@@ -184,19 +184,19 @@ class Residual:
             path.append(edge)
         return path, beside
 
-    def _flip(self, path: list[int]) -> None:
+    def _augment_along_path(self, path: list[int]) -> None:
         """Swap the paired and unpaired edges along an augmenting path."""
         pairs = [edge for edge in path if self._is_pair(edge)]
         others = [edge for edge in path if edge not in set(pairs)]
         for edge in pairs:
-            self.part(edge)
+            self.remove_pair(edge)
         for edge in others:
-            self.pair(edge)
+            self.add_pair(edge)
 
     def _is_pair(self, edge: int) -> bool:
-        return self.of_household(int(self.problem.rows[edge])).get(int(self.problem.cols[edge])) == edge
+        return self.get_helpers_of(int(self.problem.rows[edge])).get(int(self.problem.cols[edge])) == edge
 
-    def place(self, household: int) -> list[int]:
+    def assign_helper_to(self, household: int) -> list[int]:
         """Give a household one more helper by the cheapest direct pair or chain of moves.
 
         Returns
@@ -206,19 +206,19 @@ class Residual:
 
         """
         origin = (HOUSEHOLD, household)
-        done, came = self._search(origin, self._out)
+        done, came = self._run_dijkstra(origin, self._iter_outgoing_arcs)
         total = done[GOAL]
         for (kind, place), distance in done.items():
             if kind != SINK:
                 self.price[kind][place] += total - distance
-        path, (kind, place) = self._path(origin, came)
+        path, (kind, place) = self._trace_path(origin, came)
         if kind == HOUSEHOLD:
             self.unmet[place] += 1
         path.reverse()
-        self._flip(path)
+        self._augment_along_path(path)
         return path
 
-    def fill(self, helper: int) -> list[int] | None:
+    def fill_free_slot(self, helper: int) -> list[int] | None:
         """Give a helper one more household if some chain of moves lowers the total cost.
 
         Returns
@@ -227,12 +227,12 @@ class Residual:
             Edges along the chain from the helper on, joined and parted in turn; None when nothing is saved.
 
         """
-        load = self._next_load(helper)
+        load = self._get_marginal_load_cost(helper)
         price = int(self.price[HELPER][helper])
         if load is None or load >= price:
             return None
         origin = (HELPER, helper)
-        done, came = self._search(origin, self._into)
+        done, came = self._run_dijkstra(origin, self._iter_incoming_arcs)
         wanted = price - load
         total = min(done.get(GOAL, wanted), wanted)
         for (kind, place), distance in done.items():
@@ -240,14 +240,14 @@ class Residual:
                 self.price[kind][place] -= max(0, total - distance)
         if total == wanted:
             return None
-        path, (kind, place) = self._path(origin, came)
+        path, (kind, place) = self._trace_path(origin, came)
         if kind == HOUSEHOLD:
             self.unmet[place] -= 1
         path.reverse()
-        self._flip(path)
+        self._augment_along_path(path)
         return path
 
-    def offer(self, helper: int) -> None:
+    def raise_helper_price(self, helper: int) -> None:
         """Raise the price of a new helper, or of one with an extra slot, to the most any household would pay."""
         if helper not in self._edges_of:
             self._edges_of[helper] = np.flatnonzero(self.problem.cols == helper)

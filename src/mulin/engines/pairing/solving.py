@@ -20,7 +20,7 @@ def _paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
     work = Residual(problem, cost, household, helper)
     for place in np.argsort(-problem.risk, kind="stable").tolist():
         for _ in range(int(problem.demand[place])):
-            work.place(place)
+            work.assign_helper_to(place)
     edges = work.edges()
     used = np.zeros(len(problem.rows), bool)
     used[edges] = True

@@ -69,15 +69,15 @@ class Costs:
     @cached_property
     def to_goal(self) -> Times:
         """Return the arc weights for searching backwards from a destination, shape (slots,)."""
-        return self._slots(self.arc_ms)
+        return self._min_over_parallel_arcs(self.arc_ms)
 
     @cached_property
     def from_start(self) -> Times:
         """Return the arc weights for searching forwards from a starting point, shape (slots,)."""
         edges = len(self.net.u)
-        return self._slots(np.concatenate([self.arc_ms[edges:], self.arc_ms[:edges]]))
+        return self._min_over_parallel_arcs(np.concatenate([self.arc_ms[edges:], self.arc_ms[:edges]]))
 
-    def _slots(self, arc_ms: Times) -> Times:
+    def _min_over_parallel_arcs(self, arc_ms: Times) -> Times:
         topology = self.net.topology
         if not len(topology.first):
             return np.empty(0, np.int32)
@@ -86,14 +86,14 @@ class Costs:
     @cached_property
     def goal_graph(self) -> scipy.sparse.csr_array:
         """Return the SciPy graph for searching backwards from a destination; blocked arcs are infinite."""
-        return self._graph(self.to_goal)
+        return self._build_sparse_graph(self.to_goal)
 
     @cached_property
     def start_graph(self) -> scipy.sparse.csr_array:
         """Return the SciPy graph for searching forwards from a starting point."""
-        return self._graph(self.from_start)
+        return self._build_sparse_graph(self.from_start)
 
-    def _graph(self, weights: Times) -> scipy.sparse.csr_array:
+    def _build_sparse_graph(self, weights: Times) -> scipy.sparse.csr_array:
         topology, size = self.net.topology, self.net.size
         data = np.where(weights < UNREACHED, weights.astype(np.float64), np.inf)
         return scipy.sparse.csr_array((data, topology.indices, topology.indptr), shape=(size, size))

@@ -25,7 +25,7 @@ class _Growth:
     counts: list[int]
     columns: list[list[Ints]]  # a, b, way, length, ahead, back
 
-    def edge(self, u: int, v: int, columns: list[Ints]) -> None:
+    def add_edge(self, u: int, v: int, columns: list[Ints]) -> None:
         self.u.append(u)
         self.v.append(v)
         self.counts.append(len(columns[0]))
@@ -86,7 +86,7 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
     flat, blocked = pace(one, np.array([flags]), cost.walker)
     ms = np.where(blocked, BLOCKED, np.rint(flat).astype(np.int64))
     way = np.array([len(net.raw.flags)])
-    growth.edge(net.size, net.size + 1, [np.array([nodes[0]]), np.array([nodes[1]]), way, one, ms, ms])
+    growth.add_edge(net.size, net.size + 1, [np.array([nodes[0]]), np.array([nodes[1]]), way, one, ms, ms])
     return _grown(cost, growth, stations, (nodes, lon7, lat7), flags)
 
 
@@ -100,8 +100,8 @@ def _attach(cost: Costs, growth: _Growth, station: Station, stations: list[Stati
     first, last = int(net.seg_start[station.edge]), int(net.seg_start[station.edge + 1])
     u, v = int(net.u[station.edge]), int(net.v[station.edge])
     here = (station.segment, station.along_mm)
-    growth.edge(u, station.node, _run(cost, (first, 0), here, (point_of(u), point_of(station.node))))
-    growth.edge(
+    growth.add_edge(u, station.node, _run(cost, (first, 0), here, (point_of(u), point_of(station.node))))
+    growth.add_edge(
         station.node,
         v,
         _run(cost, here, (last - 1, int(net.length_mm[last - 1])), (point_of(station.node), point_of(v))),
@@ -111,7 +111,7 @@ def _attach(cost: Costs, growth: _Growth, station: Station, stations: list[Stati
             there = (other.segment, other.along_mm)
             ends = (station.node, other.node) if here <= there else (other.node, station.node)
             run = _run(cost, min(here, there), max(here, there), (point_of(ends[0]), point_of(ends[1])))
-            growth.edge(*ends, run)
+            growth.add_edge(*ends, run)
 
 
 def _run(cost: Costs, begin: tuple[int, int], end: tuple[int, int], points: tuple[int, int]) -> list[Ints]:

@@ -107,7 +107,7 @@ class Reach:
         return self.needs.index(need)
 
     @cached_property
-    def _roots(self) -> dict[int, tuple[Ints, Ints]]:
+    def _tree_cache(self) -> dict[int, tuple[Ints, Ints]]:
         return {}
 
     def tree(self, number: int) -> tuple[Ints, Ints]:
@@ -119,9 +119,9 @@ class Reach:
         facilities at one junction, the first. So every method of computing the times gives the same ways.
 
         """
-        if number not in self._roots:
-            self._roots[number] = _tree(self.cost, self.places[number], self.time_ms[number])
-        return self._roots[number]
+        if number not in self._tree_cache:
+            self._tree_cache[number] = _tree(self.cost, self.places[number], self.time_ms[number])
+        return self._tree_cache[number]
 
     def at(self, doors: Snap) -> tuple[Times, Times]:
         """Return the walking milliseconds and the nearest facility for every home and facility type.

@@ -36,7 +36,7 @@ class Topology:
     arcs: Ints  # arcs in slot order
     first: Ints  # first position in `arcs` of every slot
 
-    def slot_of(self, row: int, column: int) -> int:
+    def get_arc_slot(self, row: int, column: int) -> int:
         """Return the sparse-matrix position of the arc between two neighbouring junctions."""
         low, high = int(self.indptr[row]), int(self.indptr[row + 1])
         return low + int(np.searchsorted(self.indices[low:high], column))

@@ -42,7 +42,7 @@ def read_osm(path: Path, box: Box | None = None, progress: Progress | None = Non
     """
     if not path.is_file():
         raise BadExtract(f"找不到文件 {path.name}")
-    raw = _read(path, progress, box).inside(box).raw()
+    raw = _read(path, progress, box).filter_by_box(box).to_raw_ways()
     if not (raw.flags & int(BARRIERS) == 0).any():
         raise NoWays(f"{path.name} 里没有可以步行的路" + ("（所选范围内）" if box else ""))
     return raw
@@ -77,7 +77,7 @@ class Found:
     names: tuple[str, ...]
     spots: dict[int, tuple[int, int]]
 
-    def inside(self, box: Box | None) -> Found:
+    def filter_by_box(self, box: Box | None) -> Found:
         """Keep the ways that have at least two known points, one of them in the box; unknown points are dropped."""
         known = self.xs != _UNKNOWN
         near = known
@@ -99,7 +99,7 @@ class Found:
             name=self.name[keep],
         )
 
-    def raw(self) -> RawWays:
+    def to_raw_ways(self) -> RawWays:
         """Convert the parsed data to `RawWays`, storing each point once."""
         point_id, first, refs = np.unique(self.ids, return_index=True, return_inverse=True)
         height_cm = np.full(len(point_id), NO_HEIGHT, np.int64)

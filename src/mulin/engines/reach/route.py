@@ -150,7 +150,7 @@ def walk(reach: Reach, number: int, door: Snap, goal: Snap, first: int) -> list[
     node, topology, edges = first, net.topology, len(net.u)
     while parent[node] >= 0:
         ahead = int(parent[node])
-        slot = topology.slot_of(ahead, node)
+        slot = topology.get_arc_slot(ahead, node)
         low = int(topology.first[slot])
         high = int(topology.first[slot + 1]) if slot + 1 < len(topology.first) else len(topology.arcs)
         arcs = topology.arcs[low:high]

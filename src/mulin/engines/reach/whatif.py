@@ -173,7 +173,7 @@ def _ends(time: Times, after: Costs, lost: Ints, faster: Iterable[tuple[int, int
     """Return search starts at the far ends of faster arcs that leave a junction whose time is still valid."""
     kept = np.concatenate([time < UNREACHED, np.zeros(after.net.size - len(time), bool)])
     kept[lost] = False
-    arcs = [(row, column, after.net.topology.slot_of(row, column)) for row, column in faster if kept[row]]
+    arcs = [(row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if kept[row]]
     row, column, slot = (np.array(part, np.int64) for part in (zip(*arcs, strict=True) if arcs else [()] * 3))
     return column, time[row].astype(np.int64) + after.to_goal[slot]
 

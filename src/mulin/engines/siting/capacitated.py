@@ -98,12 +98,12 @@ def capacitated(
 
     """
     question = _Question(cost, demand, capacity, p, opening, fixed, forbidden)
-    chosen, solver_bound = question.best(time_s)
-    flow = question.share(chosen)
+    chosen, solver_bound = question.solve_for_sites(time_s)
+    flow = question.assign_people(chosen)
     value = int((flow * question.cost).sum() + question.opening[chosen].sum())
-    price = question.prices()
-    proven = min(value, question.bound(price))
-    others = question.others(chosen, value + value * within_permille // 1000)
+    price = question.compute_dual_prices()
+    proven = min(value, question.compute_lower_bound(price))
+    others = question.list_alternative_plans(chosen, value + value * within_permille // 1000)
     return Sharing(
         tuple(chosen.tolist()), flow, value, proven, min(value, solver_bound), proven == value, price, others
     )
@@ -131,7 +131,7 @@ def verify_capacitated(
         and bool((plan.flow.sum(axis=1) == question.demand).all())
         and bool((plan.flow.sum(axis=0) <= question.capacity).all())
         and int((plan.flow * question.cost).sum() + question.opening[chosen].sum()) == plan.value
-        and min(plan.value, question.bound(plan.price)) >= plan.lower_bound
+        and min(plan.value, question.compute_lower_bound(plan.price)) >= plan.lower_bound
         and plan.proven == (plan.lower_bound == plan.value)
     )
 
@@ -166,12 +166,12 @@ class _Question:
         if room < self.demand.sum():
             raise TooLittleRoom(f"要服务 {self.demand.sum()} 人，能开的地点最多只容得下 {room} 人")
 
-    def best(self, time_s: float) -> tuple[Ints, int]:
+    def solve_for_sites(self, time_s: float) -> tuple[Ints, int]:
         """Solve the problem with HiGHS and return the sites to open and the solver's lower bound."""
         answer = scipy.optimize.milp(
-            self._objective(),
-            constraints=self._constraints(),
-            bounds=scipy.optimize.Bounds(self._low(), self._high()),
+            self._build_objective(),
+            constraints=self._build_constraints(),
+            bounds=scipy.optimize.Bounds(self._build_lower_bounds(), self._build_upper_bounds()),
             integrality=np.concatenate([np.zeros(self.cost.size), np.ones(len(self.capacity))]),
             options={"time_limit": time_s, "mip_rel_gap": 0.0},
         )
@@ -181,7 +181,7 @@ class _Question:
         bound = int(np.ceil(answer.mip_dual_bound - 1e-6 * max(1.0, abs(answer.mip_dual_bound))))
         return np.flatnonzero(answer.x[self.cost.size :] > 0.5), bound
 
-    def share(self, chosen: Ints) -> Ints:
+    def assign_people(self, chosen: Ints) -> Ints:
         """Return the cheapest assignment of people to opened sites, shape (n, m); a transport LP, so integral."""
         n, k = len(self.demand), len(chosen)
         answer = scipy.optimize.linprog(
@@ -198,7 +198,7 @@ class _Question:
         flow[:, chosen] = np.rint(answer.x.reshape(n, k)).astype(np.int64)
         return flow
 
-    def others(self, chosen: Ints, most: int) -> tuple[Alternative, ...]:
+    def list_alternative_plans(self, chosen: Ints, most: int) -> tuple[Alternative, ...]:
         """Return the plans that differ by one site and cost at most `most`, cheapest first."""
         found = []
         for gone in np.setdiff1d(chosen, self.must):
@@ -211,23 +211,23 @@ class _Question:
         plans = []
         for _, exchanged in sorted(found)[:MOST]:
             sites = np.array(exchanged)
-            value = int((self.share(sites) * self.cost).sum() + self.opening[sites].sum())
+            value = int((self.assign_people(sites) * self.cost).sum() + self.opening[sites].sum())
             plans.append(Alternative(exchanged, value))
         return tuple(sorted((plan for plan in plans if plan.value <= most), key=lambda plan: (plan.value, plan.sites)))
 
-    def prices(self) -> Ints:
+    def compute_dual_prices(self) -> Ints:
         """Return the scaled dual prices, shape (n,): the cost of one more person in the LP relaxation."""
-        constraint = self._constraints()
+        constraint = self._build_constraints()
         n = len(self.demand)
         rows = scipy.sparse.csr_array(constraint.A)
         equal = constraint.lb == constraint.ub
         answer = scipy.optimize.linprog(
-            self._objective(),
+            self._build_objective(),
             A_eq=rows[np.flatnonzero(equal)],
             b_eq=constraint.ub[equal],
             A_ub=rows[np.flatnonzero(~equal)],
             b_ub=constraint.ub[~equal],
-            bounds=np.stack([self._low(), self._high()], axis=1),
+            bounds=np.stack([self._build_lower_bounds(), self._build_upper_bounds()], axis=1),
             method="highs",
         )
         if answer.x is None:
@@ -235,7 +235,7 @@ class _Question:
         price: Ints = np.rint(answer.eqlin.marginals[:n] * SCALE).astype(np.int64)
         return price
 
-    def bound(self, price: Ints) -> int:
+    def compute_lower_bound(self, price: Ints) -> int:
         """Return the lower bound on the cost that the dual prices prove.
 
         A site that is open takes the people who gain most per head until it is full; p sites (or all that pay) are
@@ -252,20 +252,20 @@ class _Question:
         total = int((self.demand * price).sum()) + int(worth[self.must].sum()) + int(free.sum())
         return -(-total // SCALE)
 
-    def _objective(self) -> NDArray[np.float64]:
+    def _build_objective(self) -> NDArray[np.float64]:
         return np.concatenate([self.cost.ravel(), self.opening]).astype(float)
 
-    def _low(self) -> NDArray[np.float64]:
+    def _build_lower_bounds(self) -> NDArray[np.float64]:
         low = np.zeros(self.cost.size + len(self.capacity))
         low[self.cost.size + self.must] = 1
         return low
 
-    def _high(self) -> NDArray[np.float64]:
+    def _build_upper_bounds(self) -> NDArray[np.float64]:
         open_ = np.zeros(len(self.capacity))
         open_[self.may] = 1
         return np.concatenate([np.repeat(self.demand, len(self.capacity)), open_]).astype(float)
 
-    def _constraints(self) -> scipy.optimize.LinearConstraint:
+    def _build_constraints(self) -> scipy.optimize.LinearConstraint:
         (n, m), sparse = self.cost.shape, scipy.sparse
         served = sparse.hstack([sparse.kron(np.eye(n), np.ones((1, m))), sparse.csr_array((n, m))])
         full = sparse.hstack(

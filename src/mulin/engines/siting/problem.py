@@ -52,7 +52,7 @@ class Problem:
         """Return the total cost of a choice of sites, given as columns of this problem."""
         return int(self.cost[:, np.asarray(chosen)].min(axis=1).sum())
 
-    def columns(self, keep: Ints) -> Problem:
+    def restrict_to_sites(self, keep: Ints) -> Problem:
         """Return the same problem restricted to the given site columns."""
         return Problem(self.cost[:, keep], self.sites[keep], self.fixed[keep], self.p)
 

@@ -144,7 +144,7 @@ def programme(
     )
     if answer.x is None:
         raise Impossible("没有一种安排能同时满足这些房间的最小面积和必须开放的场次")
-    return model.read(np.rint(answer.x).astype(np.int64), answer.mip_dual_bound)
+    return model.build_programme(np.rint(answer.x).astype(np.int64), answer.mip_dual_bound)
 
 
 @dataclass
@@ -169,59 +169,63 @@ class _Model:
             for wish in self.wishes
         }
         largest = max(self.sites.values())
-        self.open = {site: self._new(1) for site in self.sites}
+        self.open = {site: self._add_variable(1) for site in self.sites}
         shares = sorted({room.share for room in self.rooms})
-        self.built = {(site, share): self._new(self.sites[site]) for site in self.sites for share in shares}
+        self.built = {(site, share): self._add_variable(self.sites[site]) for site in self.sites for share in shares}
         keys = [(site, room.code, slot) for site in self.sites for room in self.rooms for slot in self.slots]
-        self.on = {key: self._new(1) for key in keys}
-        self.used = {key: self._new(largest) for key in keys}
+        self.on = {key: self._add_variable(1) for key in keys}
+        self.used = {key: self._add_variable(largest) for key in keys}
         self.people = {
-            (number, site): self._new(wish.people)
+            (number, site): self._add_variable(wish.people)
             for number, wish in enumerate(self.wishes)
             for site in sorted(self.near[wish.who])
         }
-        self._conditions(shares)
+        self._add_all_constraints(shares)
         priority = {room.code: room.priority for room in self.rooms}
         self.objective = np.zeros(len(self.most))
         for (number, _), column in self.people.items():
             self.objective[column] = -priority[self.wishes[number].room]
         self.wanted = sum(wish.people * priority[wish.room] for wish in self.wishes)
 
-    def _new(self, most: float) -> int:
+    def _add_variable(self, most: float) -> int:
         self.most.append(most)
         return len(self.most) - 1
 
-    def _row(self, row: Row, low: float, high: float) -> None:
+    def _add_constraint(self, row: Row, low: float, high: float) -> None:
         self.rows.append(row)
         self.low.append(low)
         self.high.append(high)
 
-    def _conditions(self, shares: list[str]) -> None:
+    def _add_all_constraints(self, shares: list[str]) -> None:
         for site, area in self.sites.items():
-            self._row({self.built[site, share]: 1.0 for share in shares} | {self.open[site]: -area}, -np.inf, 0)
+            self._add_constraint(
+                {self.built[site, share]: 1.0 for share in shares} | {self.open[site]: -area}, -np.inf, 0
+            )
             for slot in self.slots:
                 for share in shares:
                     inside = {self.used[site, r.code, slot]: 1.0 for r in self.rooms if r.share == share}
-                    self._row(inside | {self.built[site, share]: -1}, -np.inf, 0)
+                    self._add_constraint(inside | {self.built[site, share]: -1}, -np.inf, 0)
                 for room in self.rooms:
                     key = site, room.code, slot
-                    self._row({self.used[key]: 1, self.on[key]: -room.most_m2}, -np.inf, 0)
-                    self._row({self.used[key]: 1, self.on[key]: -room.least_m2}, 0, np.inf)
-                    self._row({self.on[key]: 1, self.open[site]: -1}, -np.inf, 0)
+                    self._add_constraint({self.used[key]: 1, self.on[key]: -room.most_m2}, -np.inf, 0)
+                    self._add_constraint({self.used[key]: 1, self.on[key]: -room.least_m2}, 0, np.inf)
+                    self._add_constraint({self.on[key]: 1, self.open[site]: -1}, -np.inf, 0)
                     guests: Row = {
                         column: room.dm2_per_person
                         for (number, where), column in self.people.items()
                         if where == site and (self.wishes[number].room, self.wishes[number].slot) == key[1:]
                     }
-                    self._row(guests | {self.used[key]: -10}, -np.inf, 0)
+                    self._add_constraint(guests | {self.used[key]: -10}, -np.inf, 0)
         for number, wish in enumerate(self.wishes):
             row = {self.people[number, site]: 1.0 for site in self.near[wish.who]}
             if row:
-                self._row(row, 0, wish.people)
+                self._add_constraint(row, 0, wish.people)
         for room in self.rooms:
             if room.sessions:
-                self._row({column: 1 for key, column in self.on.items() if key[1] == room.code}, room.sessions, np.inf)
-        self._row(dict.fromkeys(self.open.values(), 1.0), 0, self.p)
+                self._add_constraint(
+                    {column: 1 for key, column in self.on.items() if key[1] == room.code}, room.sessions, np.inf
+                )
+        self._add_constraint(dict.fromkeys(self.open.values(), 1.0), 0, self.p)
 
     def matrix(self) -> scipy.sparse.csr_array:
         """Return the constraints as a sparse matrix."""
@@ -229,16 +233,16 @@ class _Model:
         rows, columns, values = zip(*where, strict=True)
         return scipy.sparse.csr_array((values, (rows, columns)), shape=(len(self.rows), len(self.most)))
 
-    def read(self, x: NDArray[np.int64], dual_bound: float) -> Programme:
+    def build_programme(self, x: NDArray[np.int64], dual_bound: float) -> Programme:
         """Convert the solver's solution vector into a `Programme`."""
         served = {key: int(x[column]) for key, column in self.people.items() if x[column]}
         priority = {room.code: room.priority for room in self.rooms}
         unmet = self.wanted - sum(count * priority[self.wishes[number].room] for (number, _), count in served.items())
         bound = int(np.ceil(self.wanted + dual_bound - 1e-6 * max(1.0, self.wanted)))
-        offered = self._offered(served, {key for key, column in self.on.items() if x[column]})
+        offered = self._size_open_rooms(served, {key for key, column in self.on.items() if x[column]})
         return Programme(
             sites=tuple(site for site, column in self.open.items() if x[column]),
-            area=self._area(offered),
+            area=self._compute_built_areas(offered),
             offered=offered,
             served=served,
             unmet=unmet,
@@ -246,7 +250,7 @@ class _Model:
             proven=bound >= unmet,
         )
 
-    def _offered(self, served: Mapping[tuple[int, str], int], on: set[tuple[str, str, str]]) -> Offered:
+    def _size_open_rooms(self, served: Mapping[tuple[int, str], int], on: set[tuple[str, str, str]]) -> Offered:
         """Return the area of every open room, as large as its users need and no larger."""
         guests: Offered = dict.fromkeys(on, 0)
         for (number, site), people in served.items():
@@ -262,7 +266,7 @@ class _Model:
                 offered[key] = max(kind.least_m2, -(-people * kind.dm2_per_person // 10))
         return offered
 
-    def _area(self, offered: Offered) -> dict[tuple[str, str], int]:
+    def _compute_built_areas(self, offered: Offered) -> dict[tuple[str, str], int]:
         """Return the area to build for each group of rooms at each site: that of its fullest time slot."""
         share = {room.code: room.share for room in self.rooms}
         area: dict[tuple[str, str], int] = {}

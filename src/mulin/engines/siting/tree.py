@@ -92,7 +92,7 @@ def _tree(
     if bound >= upper:
         return Certificate(scale, np.array(branches), np.array(prices)), upper, 1
     keep = np.flatnonzero(status != OUT)
-    small, status = problem.columns(keep), status[keep]
+    small, status = problem.restrict_to_sites(keep), status[keep]
     small = Problem(small.cost, small.sites, small.fixed, small.p)
     lower = upper
     split = _split(status, root.often[keep])

@@ -69,7 +69,7 @@ class _Judge:
             places.setdefault(name, []).append(index)
         self.twins = [found for found in places.values() if len(found) > 1 and rules.twice != Twice.BOTH]
 
-    def _with_names(self, typed: str) -> str:
+    def _apply_struck_and_write_ins(self, typed: str) -> str:
         """Return the marks of all lines, with struck candidates voided and write-ins added."""
         printed, marks = iter(typed), ""
         for post, begin, end in self.spans:
@@ -87,7 +87,7 @@ class _Judge:
             marks += (FOR if allowed else VOID) * new
         return marks
 
-    def _faults(self, marks: str, spoiled: set[str]) -> bool:
+    def _mark_spoiled_posts(self, marks: str, spoiled: set[str]) -> bool:
         """Add posts voided by too many votes or unclear marks to `spoiled`; return True if the whole paper is void."""
         for post, begin, end in self.spans:
             for happened, voids in (
@@ -100,12 +100,12 @@ class _Judge:
                     spoiled.add(post.key)
         return False
 
-    def judge(self, reading: Reading) -> tuple[str, set[str]] | None:
+    def evaluate_paper(self, reading: Reading) -> tuple[str, set[str]] | None:
         """Return a paper's effective marks and the posts it is void for, or None if the whole paper is void."""
         self.ballot.check(reading)
-        marks = self._with_names(reading.marks) if self.written or self.ballot.struck else reading.marks
+        marks = self._apply_struck_and_write_ins(reading.marks) if self.written or self.ballot.struck else reading.marks
         spoiled: set[str] = set()
-        if self._faults(marks, spoiled):
+        if self._mark_spoiled_posts(marks, spoiled):
             return None
         twice, before = self.rules.twice, frozenset(spoiled)
         for places in self.twins:
@@ -136,7 +136,7 @@ def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
     True
     """
     judge = _Judge(ballot, rules, reading.written)
-    judged = None if reading.void else judge.judge(reading)
+    judged = None if reading.void else judge.evaluate_paper(reading)
     if judged is None:
         return Reading(UNCLEAR * len(ballot.lines), void=True)
     marks = dict(zip(judge.lines, judged[0].replace(VOID, UNCLEAR), strict=True))
@@ -184,7 +184,7 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
     seen: Counter[tuple[str, str, str]] = Counter()
     for written, group in alike.items():
         judge = _Judge(ballot, rules, written)
-        valid = [judged for judged in map(judge.judge, group) if judged]
+        valid = [judged for judged in map(judge.evaluate_paper, group) if judged]
         void += len(group) - len(valid)
         spoiled = Counter(post for _marks, posts in valid for post in posts)
         void_posts += spoiled

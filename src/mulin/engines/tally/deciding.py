@@ -114,25 +114,25 @@ class _Body:
     posts: dict[str, str]
     pairs: frozenset[frozenset[str]]
 
-    def relative(self, name: str, among: Iterable[str]) -> str:
+    def find_relative_among(self, name: str, among: Iterable[str]) -> str:
         return next((other for other in among if frozenset((name, other)) in self.pairs), "")
 
-    def barred(self, one: Outcome) -> Outcome | None:
+    def find_disqualification(self, one: Outcome) -> Outcome | None:
         if one.name in self.posts:
             return replace(one, reason=Reason.HOLDS_POST, because=self.posts[one.name])
-        other = self.relative(one.name, self.posts)
+        other = self.find_relative_among(one.name, self.posts)
         return replace(one, reason=Reason.RELATIVE, because=other) if other else None
 
-    def most_together(self, names: list[str]) -> int:
+    def count_max_unrelated(self, names: list[str]) -> int:
         """Return the largest number of these candidates who could serve together, no two being relatives."""
         if not names:
             return 0
         first, *rest = names
-        apart = [name for name in rest if not self.relative(first, [name])]
-        with_first = 1 + self.most_together(apart)
-        return with_first if apart == rest else max(with_first, self.most_together(rest))
+        apart = [name for name in rest if not self.find_relative_among(first, [name])]
+        with_first = 1 + self.count_max_unrelated(apart)
+        return with_first if apart == rest else max(with_first, self.count_max_unrelated(rest))
 
-    def fill(self, running: list[Outcome], seats: int) -> tuple[dict[str, Outcome], int]:
+    def fill_seats(self, running: list[Outcome], seats: int) -> tuple[dict[str, Outcome], int]:
         """Fill seats in order of votes; return each candidate's outcome and the number of seats left to ties."""
         found: dict[str, Outcome] = {}
         ahead: list[str] = []
@@ -140,16 +140,16 @@ class _Body:
         for votes, group in groupby(running, key=lambda one: one.votes):
             level = []
             for one in group:
-                if other := self.relative(one.name, ahead):
+                if other := self.find_relative_among(one.name, ahead):
                     found[one.name] = replace(one, reason=Reason.RELATIVE, because=other)
                 elif seats:
                     level.append(one)
                 else:
                     found[one.name] = replace(one, reason=Reason.OUTVOTED, missing=max(0, last - votes))
             names = [one.name for one in level]
-            wanted = self.most_together(names)
+            wanted = self.count_max_unrelated(names)
             for one in level:
-                related = Reason.TIED_RELATIVES if self.relative(one.name, names) else Reason.ELECTED
+                related = Reason.TIED_RELATIVES if self.find_relative_among(one.name, names) else Reason.ELECTED
                 found[one.name] = replace(one, reason=Reason.TIED if wanted > seats else related)
             taken = min(wanted, seats)
             tied += taken - sum(found[name].elected for name in names)
@@ -158,24 +158,24 @@ class _Body:
             ahead += names
         return found, tied
 
-    def fill_keeping(
+    def fill_seats_with_quota(
         self, running: list[Outcome], seats: int, women: Collection[str], kept: int
     ) -> tuple[dict[str, Outcome], int, int]:
         """Fill seats with `kept` of them reserved for women; also return how many reserved seats stay open."""
-        plain, tied = self.fill(running, seats)
+        plain, tied = self.fill_seats(running, seats)
         if sum(one.elected and one.name in women for one in plain.values()) >= kept:
             return plain, tied, 0
         free = [one for one in running if one.name in women and plain[one.name].reason != Reason.RELATIVE]
-        hers, tied_women = self.fill(free, kept)
+        hers, tied_women = self.fill_seats(free, kept)
         won = [name for name, one in hers.items() if one.elected]
-        rest = [one for one in running if one.name not in won and not self.relative(one.name, won)]
-        found, tied = self.fill(rest, seats - kept)
+        rest = [one for one in running if one.name not in won and not self.find_relative_among(one.name, won)]
+        found, tied = self.fill_seats(rest, seats - kept)
         for one in running:
             name = one.name
             if name in won:
                 found[name] = replace(one, reason=Reason.ELECTED if plain[name].elected else Reason.WOMANS_SEAT)
             elif name not in found:
-                found[name] = replace(one, reason=Reason.RELATIVE, because=self.relative(name, won))
+                found[name] = replace(one, reason=Reason.RELATIVE, because=self.find_relative_among(name, won))
             elif found[name].reason == Reason.OUTVOTED and name in hers and hers[name].tied:
                 found[name] = hers[name]
             elif found[name].reason == Reason.OUTVOTED and (plain[name].elected or plain[name].tied):
@@ -199,7 +199,7 @@ def _out(one: Outcome, ballot: Ballot, body: _Body, needed: int, ineligible: Col
     if one.name in ineligible:
         return replace(one, reason=Reason.NOT_ELIGIBLE)
     short = replace(one, reason=Reason.TOO_FEW_VOTES, missing=needed - one.votes) if one.votes < needed else None
-    return body.barred(one) or short
+    return body.find_disqualification(one) or short
 
 
 def decide(
@@ -248,7 +248,7 @@ def decide(
     seated, open_seats, tied_seats, kept_open = {}, {}, {}, 0
     for rank, post in enumerate(ballot.posts):
         for name in post.held:
-            if gone := body.barred(Outcome(post.key, name, 0, Reason.ELECTED)):
+            if gone := body.find_disqualification(Outcome(post.key, name, 0, Reason.ELECTED)):
                 vacated.append(gone)
             else:
                 body.posts[name] = post.key
@@ -258,7 +258,7 @@ def decide(
             below = [name for lower in ballot.posts[rank + 1 :] for name in lower.held]
             lacking = rules.women - sum(name in women for name in {*body.posts, *below}) if rank == lowest else 0
             running = [one for one in standing if one.name not in out]
-            found, tied, kept = body.fill_keeping(running, post.seats, women, min(post.seats, lacking))
+            found, tied, kept = body.fill_seats_with_quota(running, post.seats, women, min(post.seats, lacking))
             standing = [out.get(one.name) or found[one.name] for one in standing]
             kept_open += kept
         body.posts.update({one.name: post.key for one in standing if one.elected})

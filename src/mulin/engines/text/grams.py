@@ -113,14 +113,14 @@ class Vocabulary:
         """Return the number of n-grams in the vocabulary."""
         return len(self.grams)
 
-    def columns(self, grams: Grams) -> npt.NDArray[np.int64]:
+    def get_column_indices(self, grams: Grams) -> npt.NDArray[np.int64]:
         """Return each n-gram's column in the vocabulary, or -1 if it is unknown."""
         if not self.width:
             return np.full(len(grams), -1, dtype=np.int64)
         at = np.minimum(np.searchsorted(self.grams, grams), self.width - 1)
         return np.where(self.grams[at] == grams, at, -1)
 
-    def matrix(self, texts: Sequence[str]) -> scipy.sparse.csr_matrix:
+    def build_count_matrix(self, texts: Sequence[str]) -> scipy.sparse.csr_matrix:
         """Return a sparse matrix of each text's damped counts, 1 + ln(count), of the known n-grams.
 
         Parameters
@@ -140,7 +140,7 @@ class Vocabulary:
 
         """
         grams, rows, counts = _counts(texts, self.sizes)
-        columns = self.columns(grams)
+        columns = self.get_column_indices(grams)
         known = columns >= 0
         starts = np.zeros(len(texts) + 1, dtype=np.int64)
         np.cumsum(np.bincount(rows[known], minlength=len(texts)), out=starts[1:])

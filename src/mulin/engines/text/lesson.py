@@ -34,7 +34,7 @@ class Lesson:
     words: list[tuple[int, str]]
     count: int
 
-    def views(self, use: npt.NDArray[np.bool_]) -> tuple[View, View]:
+    def train_classifiers(self, use: npt.NDArray[np.bool_]) -> tuple[View, View]:
         """Train the title and detail classifiers, each on both titles and details, which name the same things."""
         texts: list[str] = []
         classes: list[int] = []
@@ -57,7 +57,7 @@ class Lesson:
         title = View.train(texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), TITLE)
         return title, detail
 
-    def qualities(self) -> dict[str, Quality]:
+    def cross_validate(self) -> dict[str, Quality]:
         """Cross-validate, scoring each example with a model that saw neither it nor a duplicate of it."""
         # The fold comes from a hash of the text, so that duplicates always fall into the same fold.
         fold = np.array(
@@ -66,7 +66,7 @@ class Lesson:
         values = np.zeros((3, len(self.classes), self.count), np.float32)
         titled, detailed = (np.array([bool(text) for text in part], bool) for part in (self.titles, self.details))
         for held in range(_FOLDS):
-            title, detail = self.views(fold != held)
+            title, detail = self.train_classifiers(fold != held)
             rows = np.flatnonzero(fold == held)
             values[0, rows] = title.values([self.titles[i] for i in rows.tolist()])
             values[1, rows] = detail.values([self.details[i] for i in rows.tolist()])

@@ -64,7 +64,7 @@ class Reading:
         values: npt.NDArray[np.float64] = self.parts @ self.weights + self.bias
         return values
 
-    def influence(self, length: int, chosen: Sequence[int]) -> npt.NDArray[np.float64]:
+    def compute_character_influence(self, length: int, chosen: Sequence[int]) -> npt.NDArray[np.float64]:
         """Return how much each character of the text supports each chosen class against the others.
 
         An n-gram's part of the decision value (less the mean over the classes) is spread evenly over its occurrences
@@ -117,7 +117,7 @@ class View:
         """Train a classifier on normalised texts, each with its class and its weight (1 is a full example)."""
         least = 2 if len(texts) >= _ENOUGH_FOR_RARE else 1
         vocabulary = Vocabulary.learn(texts, settings.sizes, least)
-        counts = vocabulary.matrix(texts)
+        counts = vocabulary.build_count_matrix(texts)
         scale = inverse_frequency(counts) * np.sqrt(_spread(counts, classes, count))
         weights = svm.fit(_vectors(counts, scale, settings.reach), classes, count, shares * np.float32(settings.cost))
         # Kept in half precision, so that a stored model answers exactly as the one just trained.
@@ -126,12 +126,12 @@ class View:
 
     def values(self, texts: Sequence[str]) -> Floats:
         """Return the decision values of normalised texts, shape (n, k)."""
-        values: Floats = _vectors(self.vocabulary.matrix(texts), self.scale, self.reach) @ self.weights
+        values: Floats = _vectors(self.vocabulary.build_count_matrix(texts), self.scale, self.reach) @ self.weights
         return values
 
-    def read(self, text: str) -> Reading:
+    def extract_features(self, text: str) -> Reading:
         """Return one normalised text's n-gram features; faster than building a matrix of one row."""
-        columns = [self.vocabulary.columns(grams_of([text], [n])[0]) for n in self.vocabulary.sizes]
+        columns = [self.vocabulary.get_column_indices(grams_of([text], [n])[0]) for n in self.vocabulary.sizes]
         everywhere = np.concatenate(columns)
         held, counts = np.unique(everywhere[everywhere >= 0], return_counts=True)
         part = (1 + np.log(counts)) * self.scale[held].astype(np.float64)

@@ -168,6 +168,6 @@ def train(
     titles, details = [title for _, title, _ in known], [detail for *_, detail in known]
     lesson = Lesson(titles, details, classes, [(place[label], word) for label, word in taught], len(labels))
     everything = np.ones(len(known), bool)
-    title_view, detail_view = lesson.views(everything)
-    qualities = lesson.qualities() if measure and len(known) >= MEASURED else {}
+    title_view, detail_view = lesson.train_classifiers(everything)
+    qualities = lesson.cross_validate() if measure and len(known) >= MEASURED else {}
     return Model(labels, title_view, detail_view, len(known), qualities)

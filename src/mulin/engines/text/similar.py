@@ -69,12 +69,12 @@ class Index:
         """
         if key in self._places:
             raise KeyError(key)
-        columns, damped = self._read(text, title)
+        columns, damped = self._count_hashed_ngrams(text, title)
         self._frequency[columns] += 1
         place = len(self._keys)
         self._keys.append(key)
         self._places[key] = place
-        found, weights = self._vector(columns, damped)
+        found, weights = self._build_tfidf_vector(columns, damped)
         self._weights.extend(weights + [0.0] * (KEPT - len(weights)))
         for entry, column in enumerate(found, place * KEPT):
             known = self._entries.get(column)
@@ -111,7 +111,7 @@ class Index:
             The least score to give.
 
         """
-        columns, weights = self._vector(*self._read(text, title))
+        columns, weights = self._build_tfidf_vector(*self._count_hashed_ngrams(text, title))
         held = [
             (self._entries[column], weight)
             for column, weight in zip(columns, weights, strict=True)
@@ -165,11 +165,11 @@ class Index:
             spans.append((start, end))
         return spans
 
-    def _read(self, text: str, title: str) -> tuple[Columns, Floats]:
+    def _count_hashed_ngrams(self, text: str, title: str) -> tuple[Columns, Floats]:
         _, columns, damped = columns_of([title], [text])
         return columns, damped
 
-    def _vector(self, columns: Columns, damped: Floats) -> tuple[list[int], list[float]]:
+    def _build_tfidf_vector(self, columns: Columns, damped: Floats) -> tuple[list[int], list[float]]:
         weights = damped * idf(self._frequency[columns], len(self._keys) + self._others)
         vector = heaviest(np.zeros(len(columns), np.int64), columns, weights, 1)
         return vector.indices.tolist(), vector.data.tolist()

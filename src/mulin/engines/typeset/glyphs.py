@@ -66,14 +66,14 @@ class Ink:
         """Return the names of the replaced characters, each once, in order of appearance."""
         return tuple(map(name_of, self._missing))
 
-    def ready(self, text: str, room: int | None = None) -> str:
+    def make_printable(self, text: str, room: int | None = None) -> str:
         """Return a string with undrawable characters replaced and break points added to long runs."""
         text = BREAKS.sub("\n", text).replace("\t", "    ")
         # Drop invisible controls such as direction overrides, which could reverse a telephone number.
         text = "".join(char for char in text if char in KEPT_UNSEEN or unicodedata.category(char) != "Cf")
-        return _soften(self._drawable(text), room or self._room)
+        return _soften(self._replace_undrawable(text), room or self._room)
 
-    def _drawable(self, text: str) -> str:
+    def _replace_undrawable(self, text: str) -> str:
         parts = []
         for char, has in zip(text, self._book.covers(text), strict=True):
             if char == "\n" or char in KEPT_UNSEEN or (has and unicodedata.category(char) not in {"Cc", "Co", "Cs"}):

@@ -190,7 +190,7 @@ def _compiler(
     content = {
         "fonts": book.chains,
         "look": asdict(look) if look else {},
-        "title": ink.ready(first.heading),
+        "title": ink.make_printable(first.heading),
         "pieces": [_inked(each.content(), ink) for each in pieces],
     }
     compiler = typst.Compiler(
@@ -222,9 +222,9 @@ def _pieces(name: str, data: Piece | Sequence[Piece]) -> list[Piece]:
 def _inked(value: Any, ink: Ink) -> Any:
     """Make every string in the template data printable, leaving drawings as they are."""
     if isinstance(value, str):
-        return ink.ready(value)
+        return ink.make_printable(value)
     if isinstance(value, Narrow):
-        return ink.ready(value.text, value.room)
+        return ink.make_printable(value.text, value.room)
     if isinstance(value, Drawing):
         return value._asdict()
     if isinstance(value, list):

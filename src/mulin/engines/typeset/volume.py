@@ -119,20 +119,23 @@ class Volume:
             "found": flat(self.found),
             "english": self.english,
             "months": [
-                {"name": self._month(month), "days": [self._day(day, notes) for day, notes in groupby(part, _day_of)]}
+                {
+                    "name": self._format_month(month),
+                    "days": [self._serialize_day(day, notes) for day, notes in groupby(part, _day_of)],
+                }
                 for month, part in groupby(self.notes, lambda note: note.day.replace(day=1))
             ],
-            "places": self._places(),
+            "places": self._build_place_index(),
         }
 
-    def _month(self, first: date) -> str:
+    def _format_month(self, first: date) -> str:
         return f"{MONTHS[first.month - 1]} {first.year}" if self.english else f"{first.year}年{first.month}月"
 
-    def _day(self, day: date, notes: Iterable[Noted]) -> Content:
+    def _serialize_day(self, day: date, notes: Iterable[Noted]) -> Content:
         name = english_day(day) if self.english else f"{day.month}月{day.day}日　{weekday(day)}"
         return {"name": name, "notes": [_note(note) for note in notes]}
 
-    def _places(self) -> list[Content]:
+    def _build_place_index(self) -> list[Content]:
         """Return each place with the numbers of its notes, in natural order: 2-101 before 12-101."""
         at: dict[str, list[int]] = {}
         for number, note in enumerate(self.notes):

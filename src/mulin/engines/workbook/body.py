@@ -68,10 +68,10 @@ class _Scanner:
         self.grid, self.heads, self.columns, self.serials = grid, heads, columns, serials
         self.body = Body()
         self.ruled = any(grid.is_ruled(heads.bottom + down, columns) for down in (1, 2, 3))
-        self.signature = self.read_signature(heads.rows[0])
+        self.signature = self.read_row_signature(heads.rows[0])
         self.started = False
 
-    def read_signature(self, row: int) -> list[str]:
+    def read_row_signature(self, row: int) -> list[str]:
         return [squeeze(str(value)) for value in self.grid.read_row(row).values()]
 
     def read_content(self, row: int) -> dict[int, Value]:
@@ -84,8 +84,8 @@ class _Scanner:
             and not (column in self.serials and str(value).strip(" .、").isdigit())
         }
 
-    def repeats_heads(self, row: int) -> bool:
-        return len(self.grid.read_row(row)) == len(self.signature) and self.read_signature(row) == self.signature
+    def is_repeated_header(self, row: int) -> bool:
+        return len(self.grid.read_row(row)) == len(self.signature) and self.read_row_signature(row) == self.signature
 
     def is_total(self, row: int, content: dict[int, Value]) -> bool:
         texts = [value for value in content.values() if isinstance(value, str)]
@@ -105,7 +105,7 @@ class _Scanner:
         covered = sum(area.left <= column <= area.right for column in self.columns)
         return len(content) == 1 and covered > 1 and 2 * covered > len(self.columns)
 
-    def is_closing(self, row: int, content: dict[int, Value]) -> bool:
+    def is_footer_row(self, row: int, content: dict[int, Value]) -> bool:
         first = squeeze(str(next(iter(content.values()))))
         if _CLOSING.match(first) or self.is_banner(row, content):
             return True
@@ -120,40 +120,45 @@ class _Scanner:
             3, len(labels) / 2
         )
 
-    def scan(self, row: int) -> int:
+    def classify_rows_from(self, row: int) -> int:
         """Classify the rows from the given one downwards, and return the first that is not part of the table."""
         grid, body = self.grid, self.body
         while row <= grid.last:
             content = self.read_content(row)
             height = min(grid.find_area(row, column).bottom for column in self.columns) - row + 1
-            if content and self.repeats_heads(row):
+            if content and self.is_repeated_header(row):
                 height = self.heads.bottom - self.heads.rows[0] + 1
                 body.repeated_heads += range(row, row + height)
             elif self.is_total(row, content):
                 body.totals.append(row)
                 partial = any("小计" in squeeze(str(one)) for one in content.values())
-                if (self.started or body.free) and not partial and not self.goes_on(row):
+                if (self.started or body.free) and not partial and not self.table_continues_below(row):
                     return row + 1
-            elif not (self.take_text(row, content) if content else self.take_empty(row)):
+            elif not (self.classify_filled_row(row, content) if content else self.classify_empty_row(row)):
                 return row
             row += height
         return row
 
-    def take_text(self, row: int, content: dict[int, Value]) -> bool:
+    def classify_filled_row(self, row: int, content: dict[int, Value]) -> bool:
         """Classify a row that has content, and return whether it belongs to the table."""
-        if not self.is_closing(row, content):
+        if not self.is_footer_row(row, content):
             if self.started and not self.read_content(row - 1) and self.is_new_table(row):
                 return False
             self.body.entries.append(row)
             self.started = True
             return True
         text = squeeze(str(next(iter(content.values()))))
-        if self.is_banner(row, content) and len(text) <= 20 and not _CLOSING.match(text) and self.goes_on(row):
+        if (
+            self.is_banner(row, content)
+            and len(text) <= 20
+            and not _CLOSING.match(text)
+            and self.table_continues_below(row)
+        ):
             self.body.sections[row] = text
             return True
-        return not self.started and (self.goes_on(row) or _explains_only(self.grid, row, text))
+        return not self.started and (self.table_continues_below(row) or _explains_only(self.grid, row, text))
 
-    def take_empty(self, row: int) -> bool:
+    def classify_empty_row(self, row: int) -> bool:
         """Classify an empty row, and return whether the table continues."""
         if not self.ruled or self.grid.is_ruled(row, self.columns):
             self.body.free.append(row)
@@ -163,15 +168,15 @@ class _Scanner:
 
     def is_entry(self, row: int) -> bool:
         content = self.read_content(row)
-        return bool(content) and not self.is_closing(row, content) and not self.is_new_table(row)
+        return bool(content) and not self.is_footer_row(row, content) and not self.is_new_table(row)
 
-    def goes_on(self, row: int) -> bool:
+    def table_continues_below(self, row: int) -> bool:
         """Return whether the row below the given one still belongs to the table."""
         if self.read_content(row + 1):
             return self.is_entry(row + 1) and (not self.ruled or self.grid.is_ruled(row + 1, self.columns))
         return self.ruled and self.grid.is_ruled(row + 1, self.columns)
 
-    def find_examples(self, notes: str) -> None:
+    def mark_example_rows(self, notes: str) -> None:
         """Mark the leading example rows; an unmarked row among real entries is never taken for an example."""
         entries, suspects, announced = self.body.entries, [], bool(re.search("[示样范]例", notes))
         for row in entries[:MOST_EXAMPLES]:
@@ -190,7 +195,7 @@ class _Scanner:
             self.body.examples += suspects
         self.body.unsure_example = bool(suspects) or (announced and not self.body.examples and 0 < len(entries) <= 2)
 
-    def find_printed(self) -> None:
+    def mark_prefilled_rows(self) -> None:
         """Treat rows as free to fill if they only repeat the same few values, such as the sub-district's name."""
         body = self.body
         contents = Counter(tuple(self.read_content(row).items()) for row in body.entries)
@@ -226,25 +231,25 @@ def read_body(
 ) -> Body:
     """Classify the rows below a table's header; `examples` overrides the detection of example rows."""
     scanner = _Scanner(grid, heads, columns, serials)
-    body, end = scanner.body, scanner.scan(heads.bottom + 1)
+    body, end = scanner.body, scanner.classify_rows_from(heads.bottom + 1)
     below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
-    while page := next((row for row in below if scanner.repeats_heads(row)), 0):  # the next printed page
+    while page := next((row for row in below if scanner.is_repeated_header(row)), 0):  # the next printed page
         names = [row for row in below if row < page and _names_other_list(grid, row, heads)]
         if names:
             bands = {row: _read_band(grid, row) for row in (heads.top - 1, names[-1])}
             if not all(bands.values()):
                 break
             body.sections |= bands  # one list, with its heads repeated for each age band or grid
-        end = scanner.scan(page)
+        end = scanner.classify_rows_from(page)
         below = [row for row in below if row >= end]
-    body.second_table = any(scanner.is_new_table(row) or scanner.repeats_heads(row) for row in below)
+    body.second_table = any(scanner.is_new_table(row) or scanner.is_repeated_header(row) for row in below)
     if examples is None:
         around = [*range(1, heads.bottom + 1), *below[:20]]
-        scanner.find_examples(" ".join(str(value) for row in around for value in grid.read_row(row).values()))
+        scanner.mark_example_rows(" ".join(str(value) for row in around for value in grid.read_row(row).values()))
     else:
         body.examples = [row for row in body.entries if row in examples]
     body.entries = [row for row in body.entries if row not in body.examples]
-    scanner.find_printed()
+    scanner.mark_prefilled_rows()
     last_entry = max(body.entries, default=0)
     body.free = [row for row in body.free if row > last_entry and not grid.is_hidden(row)]
     body.open_ended = (

@@ -43,24 +43,28 @@ class _Calculation:
         self.compiled: dict[Element, Callable[[int], Result] | None] = {}
         self.results: dict[tuple[int, int], Raw] = {}
 
-    def find_holder(self, sheet: str) -> _Calculation:
+    def get_sheet_calculation(self, sheet: str) -> _Calculation:
         if sheet.casefold() not in self.others:
             raise NoResultError
         return self.others[sheet.casefold()]
 
     def read_one(self, sheet: str, row: int, column: int) -> Raw:
-        holder = self.find_holder(sheet) if sheet else self
-        return holder.compute((row, column)) if (row, column) in holder.formulas else holder.sheet.read_raw(row, column)
+        holder = self.get_sheet_calculation(sheet) if sheet else self
+        return (
+            holder.compute_cell((row, column))
+            if (row, column) in holder.formulas
+            else holder.sheet.read_raw(row, column)
+        )
 
     def read_all(self, sheet: str, area: Area) -> Iterator[Raw]:
-        holder = self.find_holder(sheet) if sheet else self
+        holder = self.get_sheet_calculation(sheet) if sheet else self
         for row, column in list_cells(holder.sheet, area):
             self.budget[0] -= 1
             if self.budget[0] < 0:
                 raise NoResultError
             yield holder.read_one("", row, column)
 
-    def compute(self, key: tuple[int, int]) -> Result:
+    def compute_cell(self, key: tuple[int, int]) -> Result:
         if key not in self.results:
             self.results[key] = None  # a formula that refers to itself finds no result
             formula, row = self.formulas[key]
@@ -76,7 +80,7 @@ class _Calculation:
     def store_results(self) -> Iterator[str]:
         for key in sorted(self.formulas):  # from the top, so that a chain of rows needs no deep recursion
             with suppress(NoResultError):
-                self.compute(key)
+                self.compute_cell(key)
             result = self.results[key]
             if key in self.listed:
                 clear_cell(cell := self.listed[key].getparent())

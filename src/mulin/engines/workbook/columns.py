@@ -121,7 +121,7 @@ class _Describer:
             return pattern if pattern.isalpha() else ""
         return pattern or ("YYYY年MM月" if column.heading.endswith("年月") else "")
 
-    def describe(self, column: Column, others: Sequence[Column]) -> Column:
+    def describe_column(self, column: Column, others: Sequence[Column]) -> Column:
         grid, number, row = self.grid, column.number, self.rows[-1]
         rules = [rule for one in {self.rows[0], row} for rule, _ in self.book.list_rules(grid.sheet, one, number)]
         comments = [self.comments.get(name_cell(head, number), "") for head in self.heads.rows]
@@ -180,4 +180,4 @@ def describe_columns(
 ) -> tuple[Column, ...]:
     """Complete the columns with the hints, choices, limits and date patterns that the form gives."""
     describer = _Describer(book, grid, heads, body, notes)
-    return tuple(describer.describe(column, columns) for column in columns)
+    return tuple(describer.describe_column(column, columns) for column in columns)

@@ -51,7 +51,7 @@ class Copies:
         """Return the formula of a cell in a copied row, or an empty string."""
         return copy_formula(self.formulas[column].text or "", row - self.after) if column in self.formulas else ""
 
-    def _open_row(self, row: int) -> str:
+    def _format_row_attributes(self, row: int) -> str:
         height = {"ht": self.heights[row], "customHeight": "1"} if row in self.heights else {}
         return "".join(f" {name}={quoteattr(value)}" for name, value in (self.attributes | height).items())
 
@@ -63,13 +63,13 @@ class Copies:
     def _serialize_rows(self) -> Iterator[str]:
         formulas = {column: prepare_copies(one.text or "") for column, one in self.formulas.items()}
         plain = [(column, name_column(column), f'" s="{style}"') for column, style in sorted(self.styles.items())]
-        opening, is_special = self._open_row(0), _SPECIAL.search
+        opening, is_special = self._format_row_attributes(0), _SPECIAL.search
         for row, values in self.values.items():
             number, columns = str(row), plain
             if row in self.restyled:
                 styles = sorted((self.styles | self.restyled[row]).items())
                 columns = [(column, name_column(column), f'" s="{style}"') for column, style in styles]
-            yield f'<row r="{number}"{self._open_row(row) if row in self.heights else opening}>'
+            yield f'<row r="{number}"{self._format_row_attributes(row) if row in self.heights else opening}>'
             for column, letter, style in columns:
                 value = values.get(column)
                 if column in formulas:

@@ -33,7 +33,7 @@ class _Copy(Writer):
         self.after, self.added = LAST_ROW, 0
         self.renumbered = False
 
-    def empty_entries(self, *, forced: bool = False) -> None:
+    def clear_existing_rows(self, *, forced: bool = False) -> None:
         """Clear the rows that the form came with; in a count table, clear only the figures."""
         counts, edge = self.layout.kind == "counts", max(self.layout.label_columns, default=0)
         codes = {one.number for one in self.layout.columns if one.serial or one.heading.endswith(("代码", "编码"))}
@@ -51,7 +51,7 @@ class _Copy(Writer):
             self.free = sorted({*self.free, *(row for row in emptied if not self.grid.is_hidden(row))})
             self.renumbered = True
 
-    def remove_noughts(self) -> None:
+    def clear_placeholder_zeros(self) -> None:
         """Clear the count table's cells whose 0 is only a placeholder, since unknown is not 0."""
         for row in self.layout.rows if self.layout.kind == "counts" else ():
             for column in row.open:
@@ -81,10 +81,10 @@ class _Copy(Writer):
                 sheet.copy_format(model, row)
             for column in list(sheet.cells[row]):
                 sheet.restyle(row, column, "black")
-            self.print_row(row)
+            self.write_prefilled_values(row)
             self.free, self.renumbered = sorted([*self.free, row]), True
 
-    def print_row(self, row: int) -> None:
+    def write_prefilled_values(self, row: int) -> None:
         """Copy the text preprinted in the form's prepared rows into a new row."""
         for column in self.layout.columns:
             for panel in self.layout.panels if column.printed is not None and column.writable else ():
@@ -97,20 +97,20 @@ class _Copy(Writer):
         if not self.sheet.protected:
             self.sheet.unmerge({one for one in areas if any(one.left <= c <= one.right for c in self.columns)})
 
-    def make_room(self, count: int) -> None:
+    def ensure_free_rows(self, count: int) -> None:
         """Add rows until `count` entries fit, if the sheet allows it."""
         layout, sheet = self.layout, self.sheet
         writable = [column.number for column in layout.columns if column.writable]
         self.free = [row for row in self.free if not all(self.grid.is_locked(row, one) for one in writable)]
         for row in self.free[:count]:  # a row of dots stands for further rows like the prepared ones
             if any(map(is_dots, self.shown.get(row, {}).values())):
-                self.print_row(row)
+                self.write_prefilled_values(row)
         missing = -(-count // len(layout.panels)) - len(self.free)
         last = max([*self.kept, *self.free, *layout.example_rows, layout.head_rows[1]])
         if missing <= 0 or not writable:
             return
         if layout.open_ended:
-            self.extend_list(max(last, self.grid.last), missing, writable)
+            self.extend_open_ended_list(max(last, self.grid.last), missing, writable)
         elif not sheet.protected and not any(
             area.bottom > area.top for area in sheet.list_merges(last) if area.top in self.free
         ):
@@ -118,7 +118,7 @@ class _Copy(Writer):
 
     def insert_rows(self, after: int, count: int) -> None:
         self.book.insert_rows(self.sheet, after=after, count=count)
-        self.move_rows(after, count)
+        self.shift_expected_rows(after, count)
         self.after, self.added = after, count
         self.add_free_rows(after + 1, count)
 
@@ -126,9 +126,9 @@ class _Copy(Writer):
         self.free += range(first, first + count)
         if any(column.printed is not None for column in self.layout.columns):
             for row in range(first, first + count):
-                self.print_row(row)
+                self.write_prefilled_values(row)
 
-    def extend_list(self, last: int, count: int, writable: list[int]) -> None:
+    def extend_open_ended_list(self, last: int, count: int, writable: list[int]) -> None:
         """Add rows below a list without ruled rows, growing any drop-downs and tables that end too soon."""
         sheet, package = self.sheet, self.book.package
         if all(self.grid.is_locked(last + 1, column) for column in writable):
@@ -160,7 +160,7 @@ class _Copy(Writer):
             self.free = self.free if beside else [row + added for row in free if part.top <= row <= part.bottom]
             self.kept, self.added, self.renumbered = [], 0, True
             if self.free or beside:
-                self.make_room(len(own))
+                self.ensure_free_rows(len(own))
             added += self.added
             if self.write_rows(own, 0) < len(own):  # a further copy of the form would repeat the other parts
                 raise CellRefusedError("locked", name_cell(part.top, whole.columns[0].number + part.panel))
@@ -184,12 +184,12 @@ class _Copy(Writer):
                     self.write(row, column + panel, number + start + position + 1)
             for column, value in values.items():
                 if value is not None and column not in self.serials:
-                    self.fill(row, column + panel, columns[column], value, start + position)
+                    self.fill_table_cell(row, column + panel, columns[column], value, start + position)
         return count
 
     def write_cells(self, cells: Mapping[tuple[int, int], Value]) -> None:
         for (row, column), value in cells.items():
-            self.fill(
+            self.fill_table_cell(
                 row + self.added * (row > self.after),
                 column,
                 self.columns.get(column) or Column(column, ()),
@@ -240,15 +240,15 @@ def fill_sheet(
         copy = _Copy(data, layout)
         copy.fill_blanks(list_places_around(copy.grid, layout) if blanks else [], blanks or {})
         if replace or (files and layout.kind == "rows"):
-            copy.empty_entries()
-        copy.remove_noughts()
+            copy.clear_existing_rows()
+        copy.clear_placeholder_zeros()
         copy.remove_examples()
         if rows:
             copy.split_merges()
         if parts:
             copy.write_parts(rows, parts)
         elif rows:
-            copy.make_room(len(rows) - done)
+            copy.ensure_free_rows(len(rows) - done)
         count = len(rows) if parts else copy.write_rows(rows, done)
         if not files:
             copy.write_cells(cells or {})
@@ -282,7 +282,7 @@ def empty_form(data: bytes, layout: Layout) -> bytes | None:
     for comment in (one for root in comments for one in root.iter(f"{MAIN}comment")):
         for text in comment.iter(f"{MAIN}t") if parse_area(comment.get("ref")).top in entries else ():
             text.text = ""
-    copy.empty_entries(forced=True)
+    copy.clear_existing_rows(forced=True)
     return copy.save().data
 
 

@@ -182,7 +182,7 @@ class _Compiler:
             return lambda down: read(node.sheet, top + down * moves, left)
         return self.compile_call(node.name, node.arguments) if isinstance(node, Call) else lambda _down: node
 
-    def compile_spread(self, node: Any) -> Callable[[int], Iterator[Raw]]:
+    def compile_range_argument(self, node: Any) -> Callable[[int], Iterator[Raw]]:
         if not isinstance(node, Cells):
             step = self.compile(node)
             return lambda down: iter([_as_number(step(down))])
@@ -195,7 +195,7 @@ class _Compiler:
 
     def compile_call(self, name: str, arguments: list[Any]) -> Step:
         if name in OF_RANGES:
-            spreads = [self.compile_spread(one) for one in arguments]
+            spreads = [self.compile_range_argument(one) for one in arguments]
             return lambda down: OF_RANGES[name](value for spread in spreads for value in spread(down))
         steps = [self.compile(one) for one in arguments]
 

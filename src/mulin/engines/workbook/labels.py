@@ -81,16 +81,16 @@ class _Reader:
         self.heads: dict[tuple[int, int], str] = {}
         self.line = 0
 
-    def is_empty(self, row: int) -> bool:
+    def is_empty_table_row(self, row: int) -> bool:
         own = [one for one in self.rows.get(row, ()) if one.area.top == row]
         return len(own) > 1 and all(one.framed and not one.text.strip(" \n\u30001234567890") for one in own)
 
-    def read_row(self, row: int) -> Iterator[Place]:
+    def find_blanks_in_row(self, row: int) -> Iterator[Place]:
         fields = self.rows[row]
         own = [one for one in fields if one.area.top == row]
         self.person = ""
-        if self.heads and self.is_empty(row):
-            yield from self.read_line(row, own)
+        if self.heads and self.is_empty_table_row(row):
+            yield from self.find_blanks_in_subtable_row(row, own)
             return
         self.heads, self.line = {}, 0
         if (
@@ -103,19 +103,23 @@ class _Reader:
             self.section = text if titled and not squeeze(text).endswith(("表", ":")) else ""
             if ":" not in squeeze(text):
                 return
-        if len(own) > 1 and all(one.key in self.labels and one.framed for one in own) and self.is_empty(row + 1):
+        if (
+            len(own) > 1
+            and all(one.key in self.labels and one.framed for one in own)
+            and self.is_empty_table_row(row + 1)
+        ):
             self.heads = {(one.area.left, one.area.right): one.text for one in own}
             return
         for position, field in enumerate(fields):
             if field.area.top == row:
-                yield from self.read_field(fields, position)
+                yield from self.find_blanks_in_cell(fields, position)
 
-    def read_line(self, row: int, own: list[Field]) -> Iterator[Place]:
+    def find_blanks_in_subtable_row(self, row: int, own: list[Field]) -> Iterator[Place]:
         """Yield the blanks in a small table's row; several such rows are about other people, whatever the header."""
         self.line += 1
         first = self.rows[row][0]
         group = first.text if first.area.top < row else self.section
-        several = self.line > 1 or self.is_empty(row + 1)
+        several = self.line > 1 or self.is_empty_table_row(row + 1)
         if several and _OWN.fullmatch(split_heading(group)[0]):
             group = "其他人员"
         for field in own:
@@ -123,7 +127,7 @@ class _Reader:
                 slot = Slot(0, len(field.text), "", "text")
                 yield _make_place((field,), slot, [group, head], self.line if several else 0)
 
-    def read_field(self, fields: list[Field], position: int) -> Iterator[Place]:
+    def find_blanks_in_cell(self, fields: list[Field], position: int) -> Iterator[Place]:
         field, following = fields[position], fields[position + 1 :]
         beside = field.framed and position > 0 and fields[position - 1].key in self.labels
         label = fields[position - 1].text if beside else ""
@@ -154,7 +158,7 @@ class _Reader:
 def find_places(fields: Sequence[Field]) -> list[Place]:
     """Return the blanks of a form, in reading order."""
     reader = _Reader(fields)
-    return [place for row in sorted(reader.rows) for place in reader.read_row(row)]
+    return [place for row in sorted(reader.rows) for place in reader.find_blanks_in_row(row)]
 
 
 def plan_edits(places: Sequence[Place], values: Mapping[str, Answer]) -> tuple[dict[str, list[Edit]], list[Problem]]:

@@ -110,10 +110,10 @@ class Sheet:
     def add_copies(self, after: int, count: int) -> None:
         """Add copies of a row, without its values, directly below it; those rows must not exist in the file."""
         self.settle_copies()
-        model = self._make_row(after)
+        model = self._get_or_create_row(after)
         cells = self.cells[after]
         formulas = {column: cell.find(FORMULA) for column, cell in cells.items() if cell.find(FORMULA) is not None}
-        self.copies = Copies(model, count, {column: self._find_style(after, column) for column in cells}, formulas)
+        self.copies = Copies(model, count, {column: self._get_style_index(after, column) for column in cells}, formulas)
         self._copied = self.copies.values
 
     def settle_copies(self) -> None:
@@ -181,7 +181,7 @@ class Sheet:
 
     def read_style(self, row: int, column: int) -> Style:
         """Return a cell's format properties, such as locked, ruled or date."""
-        return self.shared.styles[self._find_style(row, column)]
+        return self.shared.styles[self._get_style_index(row, column)]
 
     def has_formula(self, row: int, column: int) -> bool:
         """Return whether a cell has a formula."""
@@ -190,13 +190,13 @@ class Sheet:
         cell = self.cells.get(row, {}).get(column)
         return cell is not None and len(cell) > 0 and cell[0].tag == FORMULA
 
-    def _find_style(self, row: int, column: int) -> int:
+    def _get_style_index(self, row: int, column: int) -> int:
         """Return the index of a cell's format; a cell missing from the file takes that of its row or column."""
         if self.copies and row in self._copied:
             if row in self.copies.restyled and column in self.copies.restyled[row]:
                 return self.copies.restyled[row][column]
             if column not in self.copies.styles:
-                self.copies.styles[column] = self._find_style(self.copies.after, column)
+                self.copies.styles[column] = self._get_style_index(self.copies.after, column)
             return self.copies.styles[column]
         if (cell := self.cells.get(row, {}).get(column)) is not None:
             return int(cell.get("s", 0))
@@ -222,32 +222,32 @@ class Sheet:
 
     def read_cell(self, row: int, column: int) -> Cell:
         """Return a cell's value, formula and format; in a merged area only the first cell has the value."""
-        style, value = self.shared.styles[self._find_style(row, column)], self.read_raw(row, column)
+        style, value = self.shared.styles[self._get_style_index(row, column)], self.read_raw(row, column)
         element = self.cells.get(row, {}).get(column)
         formula = "" if element is None or not len(element) else element.findtext(FORMULA, "")
         if self.copies and row in self._copied:
             formula = self.copies.read_formula(row, column)
-        shown = self._to_day(value) if style.date and isinstance(value, Decimal) else value
+        shown = self._serial_to_date(value) if style.date and isinstance(value, Decimal) else value
         return Cell(shown, formula, self.protected and style.locked, style.ruled, style.red, style.date)
 
-    def _to_day(self, number: Decimal) -> date | Decimal:
+    def _serial_to_date(self, number: Decimal) -> date | Decimal:
         try:
             moment = self.shared.epoch + timedelta(seconds=round(number * 86_400))
         except OverflowError:
             return number
         return moment if number % 1 else moment.date()
 
-    def _make_row(self, row: int) -> Element:
+    def _get_or_create_row(self, row: int) -> Element:
         if row not in self.rows:
             self.rows[row], self.cells[row] = etree.Element(ROW, r=str(row)), {}
             _place_in_order(self.data, self.rows, row)
         return self.rows[row]
 
-    def _make_cell(self, row: int, column: int) -> Element:
+    def _get_or_create_cell(self, row: int, column: int) -> Element:
         if (cell := self.cells.get(row, {}).get(column)) is not None:
             return cell
-        style = self._find_style(row, column)
-        self._make_row(row)
+        style = self._get_style_index(row, column)
+        self._get_or_create_row(row)
         cell = self.cells[row][column] = etree.Element(CELL, r=name_cell(row, column))
         if style:
             cell.set("s", str(style))
@@ -270,40 +270,40 @@ class Sheet:
         if self.has_formula(row, column):
             raise CellRefusedError("formula", name_cell(row, column))
         if not isinstance(value, str):
-            raw = self._to_raw(row, column, value)
+            raw = self._convert_to_stored_value(row, column, value)
         elif len(value) > LONGEST_TEXT:
             raise CellRefusedError("too-long", name_cell(row, column))
         else:
             raw = value or None
         if self.copies and row in self._copied:
             if column not in self.copies.styles:
-                self._find_style(row, column)
+                self._get_style_index(row, column)
             self._copied[row][column] = raw
             return
-        clear_cell(cell := self._make_cell(row, column))
+        clear_cell(cell := self._get_or_create_cell(row, column))
         if isinstance(raw, str):
             cell.set("t", "inlineStr")
             etree.SubElement(etree.SubElement(cell, INLINE), TEXT, PRESERVE).text = encode_text(raw)
         elif raw is not None:
             store_result(cell, raw)
 
-    def _to_raw(self, row: int, column: int, value: Value) -> Raw:
+    def _convert_to_stored_value(self, row: int, column: int, value: Value) -> Raw:
         if not isinstance(value, date):
             return value if value is None or isinstance(value, bool | Decimal) else Decimal(str(value))
-        if self.read_style(row, column).text or (number := self._to_number(value)) < FIRST_DAY:
+        if self.read_style(row, column).text or (number := self._date_to_serial(value)) < FIRST_DAY:
             return spell_day(value)
         self.restyle(row, column, "date")
         return number
 
     def restyle(self, row: int, column: int, variant: Variant) -> None:
         """Change a cell's format to a variant of it: date, wrapped, shrunk or black."""
-        index = self._find_style(row, column)
+        index = self._get_style_index(row, column)
         if (changed := self.shared.styles.add_variant(index, variant)) == index:
             return
         if self.copies and row in self._copied:
             self.copies.restyled.setdefault(row, {})[column] = changed
         else:
-            self._make_cell(row, column).set("s", str(changed))
+            self._get_or_create_cell(row, column).set("s", str(changed))
 
     def read_height(self, row: int) -> float | None:
         """Return a row's height in points, or None if the spreadsheet fits it to its content."""
@@ -318,9 +318,9 @@ class Sheet:
         if self.copies and row in self._copied:
             self.copies.heights[row] = f"{points:g}"
         else:
-            self._make_row(row).attrib.update({"ht": f"{points:g}", "customHeight": "1"})
+            self._get_or_create_row(row).attrib.update({"ht": f"{points:g}", "customHeight": "1"})
 
-    def _to_number(self, day: date) -> Decimal:
+    def _date_to_serial(self, day: date) -> Decimal:
         moment = day.replace(tzinfo=None) if isinstance(day, datetime) else datetime.combine(day, datetime.min.time())
         span = moment - self.shared.epoch
         return span.days + round(Decimal(span.seconds) / 86_400, 10) if span.seconds else Decimal(span.days)
@@ -328,8 +328,8 @@ class Sheet:
     def copy_format(self, source: int, target: int) -> None:
         """Give a row the cell formats and formulas of another, as when a red example row becomes a real one."""
         for column in sorted({*self.cells.get(source, ()), *self.cells.get(target, ())}):
-            cell = self._make_cell(target, column)
-            cell.set("s", str(self._find_style(source, column)))
+            cell = self._get_or_create_cell(target, column)
+            cell.set("s", str(self._get_style_index(source, column)))
             if self.has_formula(source, column) and not self.has_formula(target, column):
                 clear_cell(cell)
                 text = self.cells[source][column].findtext(FORMULA)

@@ -77,7 +77,7 @@ class Passage:
             inside = [(first, node) for first, last, node in self._nodes if first < end and start < last]
             if text == TICKED and inside and _tick_symbol(inside[0][1]):
                 continue
-            texts = [(first, node) for first, node in inside if node.tag == f"{W}t"] or [self._find_end(start)]
+            texts = [(first, node) for first, node in inside if node.tag == f"{W}t"] or [self._find_text_node_at(start)]
             for number, (first, node) in enumerate(texts):
                 _end_prompt(node)
                 old = node.text or ""
@@ -87,7 +87,7 @@ class Passage:
         for node in touched:
             _break_lines(node)
 
-    def _find_end(self, position: int) -> tuple[int, Element]:
+    def _find_text_node_at(self, position: int) -> tuple[int, Element]:
         """Return the text node that reaches a position, or create a new run there."""
         before = [(first, node) for first, last, node in self._nodes if first < position <= last]
         if before and before[0][1].tag == f"{W}t":

@@ -55,7 +55,7 @@ class Writer:
         self.shown = {row: dict(self.grid.read_row(row)) for row in found.cells}
         self._widths = {column: width or math.inf for column, width in self.grid.widths.items()}
 
-    def move_rows(self, after: int, count: int) -> None:
+    def shift_expected_rows(self, after: int, count: int) -> None:
         """Shift the expected cell values to allow for inserted rows."""
         self.shown = {row + count * (row > after): values for row, values in self.shown.items()}
 
@@ -65,7 +65,7 @@ class Writer:
             clear_cell(self.sheet.cells[row][column])
             self.shown[row][column] = None
 
-    def refuse(self, reason: Reason, row: int, column: int, index: int | None, value: Value) -> None:
+    def record_problem(self, reason: Reason, row: int, column: int, index: int | None, value: Value) -> None:
         """Record a value that does not fit its cell, with the reason."""
         held = self.shown[row][column] if reason == "differs" else None
         self.problems.append(Problem(reason, name_cell(row, column), column, index, value, held))
@@ -75,14 +75,14 @@ class Writer:
         try:
             self.sheet.write(row, column, value)
         except CellRefusedError as error:
-            self.refuse(error.reason, row, column, index, value)
+            self.record_problem(error.reason, row, column, index, value)
             return False
         if row not in self.shown:
             self.shown[row] = {}
         self.shown[row][column] = value
         return True
 
-    def fill(self, row: int, number: int, column: Column, value: Value, index: int | None) -> None:
+    def fill_table_cell(self, row: int, number: int, column: Column, value: Value, index: int | None) -> None:
         """Write a value into a table cell unless it holds a different one; `number` is the column in any panel."""
         given = value
         if type(value) is not str or column.codes:
@@ -91,24 +91,24 @@ class Writer:
             return
         held = self.shown[row].get(number) if row in self.shown else None
         if isinstance(held, str) and is_placeholder(held):
-            self.complete(row, number, held, given, index)
+            self.fill_placeholder_cell(row, number, held, given, index)
         elif held is not None:
             if not is_same(held, value):
-                self.refuse("differs", row, number, index, value)
+                self.record_problem("differs", row, number, index, value)
         elif column.reserved:
-            self.refuse("locked", row, number, index, value)
+            self.record_problem("locked", row, number, index, value)
         elif column.longest is not None and isinstance(value, str) and len(value) > column.longest:
-            self.refuse("too-long", row, number, index, value)
+            self.record_problem("too-long", row, number, index, value)
         elif self.write(row, number, value, index):
             if column.choices and str(value) not in column.choices and value not in column.codes.values():
-                self.refuse("not-a-choice", row, number, index, value)
+                self.record_problem("not-a-choice", row, number, index, value)
             self.fit_value(row, number, column, value)
 
-    def complete(self, row: int, column: int, held: str, value: Value, index: int | None) -> None:
+    def fill_placeholder_cell(self, row: int, column: int, held: str, value: Value, index: int | None) -> None:
         """Fill in a cell's preprinted tick boxes, 年 月 日 date or line."""
         slots = find_slots(held) or [Slot(0, len(held), "", "text")]
         if (edits := edit_slot(held, slots[0], value)) is None:
-            self.refuse("not-a-choice", row, column, index, value)
+            self.record_problem("not-a-choice", row, column, index, value)
         else:
             self.write(row, column, apply_edits(held, edits), index)
 

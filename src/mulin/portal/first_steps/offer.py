@@ -35,7 +35,7 @@ def take_offer(request: Request) -> Offer | None:
     step = BY_PAGE.get(request.resolver_match.view_name) if request.resolver_match else None
     if step is None or _is_filtered(request) or vars(request).get("first_step_shown"):
         return None
-    if not get_switches().keeps_link(step.url, request):
+    if not get_switches().should_show_link(step.url, request):
         return None
     vars(request)["first_step_shown"] = True
     if step.is_open_to(request.viewer):

@@ -70,8 +70,8 @@ class GridCounts:
         """List the count columns that the viewer may see."""
         return [one for one in QUESTIONS if self.viewer.can_somewhere(one.verb)]
 
-    def _locate(self, path: str) -> Area:
-        return get_area(path, self.map.find(path))
+    def _get_area_of_path(self, path: str) -> Area:
+        return get_area(path, self.map.find_grid(path))
 
     @cached_property
     def _grids_below(self) -> dict[str, set[Area]]:
@@ -82,13 +82,13 @@ class GridCounts:
                 found[above].add(get_area(path, grid))
         return found
 
-    def _count(self, question: Question) -> tuple[Counter[Area], Counter[Area]]:
+    def _count_residents_by_area(self, question: Question) -> tuple[Counter[Area], Counter[Area]]:
         result = Selection(question.conditions).run(self.viewer, self.now, among=self.among)
         met, uncounted = Counter[Area](), Counter[Area]()
         for rows, counter in ((result.people, met), (result.uncounted, uncounted)):
             for path, number in rows.order_by().values_list("place_path").annotate(Count("pk")):
-                counter[self._locate(path)] += number
-                for area in self._grids_below.get(path, set()) - {self._locate(path)}:
+                counter[self._get_area_of_path(path)] += number
+                for area in self._grids_below.get(path, set()) - {self._get_area_of_path(path)}:
                     uncounted[area] += number
         return met, uncounted
 
@@ -97,16 +97,18 @@ class GridCounts:
         if not self.viewer.can(question.verb, area[0]):
             return Cell()
         if question not in self._counted:
-            self._counted[question] = self._count(question)
+            self._counted[question] = self._count_residents_by_area(question)
         met, uncounted = (counter[area] for counter in self._counted[question])
         note = _("另 %(n)s 人不详") % {"n": uncounted} if uncounted else ""
-        return Cell(met, href=select_area(area).narrow(*question.conditions).url, note=note)
+        return Cell(met, href=select_area(area).with_conditions(*question.conditions).url, note=note)
 
     @cached_property
     def _households(self) -> Counter[Area]:
         rows = Selection().run(self.viewer, self.now, among=self.among).people
         homes = rows.order_by().values_list("place_path", "household", "place", "place__kind").distinct()
-        return Counter(self._locate(path) for path, home, door, kind in homes if build_household_key(home, door, kind))
+        return Counter(
+            self._get_area_of_path(path) for path, home, door, kind in homes if build_household_key(home, door, kind)
+        )
 
     def build_household_cell(self, area: Area) -> Cell:
         """Return a grid's number of households, linking to their members sorted by address."""
@@ -114,8 +116,8 @@ class GridCounts:
 
     @cached_property
     def _matters(self) -> Counter[Area]:
-        rows = Matter.objects.filter(self.viewer.scope("voice.read"), match_state("running", self.now))
-        return Counter(map(self._locate, rows.values_list("place_path", flat=True)))
+        rows = Matter.objects.filter(self.viewer.build_scope_filter("voice.read"), match_state("running", self.now))
+        return Counter(map(self._get_area_of_path, rows.values_list("place_path", flat=True)))
 
     def build_matter_cell(self, area: Area) -> Cell:
         """Return a grid's number of open matters as a link."""

@@ -67,7 +67,7 @@ class GridForm(TokenForm):
             (uuid, self._label_place(place, known.by_path.get(place.path), grid))
             for uuid, place in self.offered.items()
         ]
-        self.initial = self._read_grid(grid) if grid else {"name": self._suggest_name()}
+        self.initial = self._build_initial_values(grid) if grid else {"name": self._suggest_name()}
 
     def _label_place(self, place: Place, named_by: Grid | None, grid: Grid | None) -> str:
         inside = place.parent and place.parent != self.community
@@ -82,10 +82,10 @@ class GridForm(TokenForm):
         taken = set(Grid.objects.filter(community=self.community).values_list("name_key", flat=True))
         return next(f"第{n}网格" for n in range(1, len(taken) + 2) if str(n) not in taken)
 
-    def _read_grid(self, grid: Grid) -> dict[str, Any]:
+    def _build_initial_values(self, grid: Grid) -> dict[str, Any]:
         places = sorted(Place.objects.filter(grid_link__grid=grid), key=lambda place: as_walked(place.path))
         doors = Doors()
-        written = [(doors.written(place), place) for place in places if place.kind == Kind.DOOR]
+        written = [(doors.format_address(place), place) for place in places if place.kind == Kind.DOOR]
         self.linked_doors = dict(written)
         return {
             "name": grid.name,

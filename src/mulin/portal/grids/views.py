@@ -161,7 +161,9 @@ def _list_places(grid: Grid) -> list[tuple[str, str]]:
 def show_grid(request: Request, uuid: UUID) -> HttpResponse:
     """Show a grid with its counts and places, and handle editing or deleting it."""
     viewer, now = request.viewer, timezone.now()
-    grid = gate.get(Grid.objects.filter(viewer.scope(READ)).select_related("community"), viewer, "read", uuid=uuid)
+    grid = gate.get(
+        Grid.objects.filter(viewer.build_scope_filter(READ)).select_related("community"), viewer, "read", uuid=uuid
+    )
     area = get_area(grid.place_path, grid)
 
     def build_context() -> dict[str, object]:

@@ -78,9 +78,11 @@ def find(sources: Sequence[Source], viewer: Viewer, words: str, *, most: int, ho
     found: dict[str, list[Found]] = {}
     switches = get_switches()
     for source in sources:
-        if (not source.verb or viewer.can_somewhere(source.verb)) and switches.offers(f"search.{source.code}", viewer):
+        if (not source.verb or viewer.can_somewhere(source.verb)) and switches.is_enabled_for(
+            f"search.{source.code}", viewer
+        ):
             for cells in _read_rows(source, source.find(viewer, words), most=most, home=home):
                 result = _build_result(source, cells)
-                if switches.offers_link(result.url, viewer, cells.get("path") or ""):
+                if switches.is_url_enabled(result.url, viewer, cells.get("path") or ""):
                     found.setdefault(source.code, []).append(result)
     return found

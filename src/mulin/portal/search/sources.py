@@ -114,7 +114,7 @@ def _matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
 
 def _matters_elsewhere(viewer: Viewer, words: str) -> QuerySet[Matter]:
     """Search the public matters outside a staff member's own communities."""
-    own = viewer.scope("voice.read")
+    own = viewer.build_scope_filter("voice.read")
     return _matters(viewer, words).exclude(own) if own else Matter.objects.none()
 
 
@@ -132,7 +132,7 @@ def _public_units(viewer: Viewer, words: str) -> QuerySet[Group]:
 def _held_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
     units = list(_public_units(viewer, words).values_list("pk", flat=True)[: MOST_UNITS + 1])
     rows = Matter.objects.exclude(phase=Phase.MERGED).filter(holder__in=units if len(units) <= MOST_UNITS else [])
-    own = ExpressionWrapper(viewer.scope("voice.read") or Value(value=True), output_field=BooleanField())
+    own = ExpressionWrapper(viewer.build_scope_filter("voice.read") or Value(value=True), output_field=BooleanField())
     return gate.visible(rows, viewer, "search").annotate(own=own)
 
 

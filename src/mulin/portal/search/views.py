@@ -77,7 +77,7 @@ class Section:
 def _matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
     rows = Matter.objects.exclude(phase=Phase.MERGED).select_related("thread", "holder").only(*OF_A_MATTER)
     found = search_index.matching(rows, voice_search.MATTER, words, marks=voice_search.marks_for(viewer, "voice.read"))
-    return gate.visible(found, viewer, "search").filter(viewer.scope("voice.read"))
+    return gate.visible(found, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
 def _matter(row: Matter, words: Sequence[str]) -> Hit:
@@ -90,7 +90,9 @@ def _voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
     rows = Voice.objects.select_related("thread", "words", "place").only(*OF_A_VOICE)
     rows = rows.prefetch_related(Prefetch("corrections", Correction.objects.select_related("words").order_by("pk")))
     if number := phones.looked_up(words):
-        rung = gate.visible(rows.filter(reached_at(number)), viewer, "search").filter(viewer.scope("voice.read"))
+        rung = gate.visible(rows.filter(reached_at(number)), viewer, "search").filter(
+            viewer.build_scope_filter("voice.read")
+        )
         if rung.exists():
             return rung.order_by("-heard_at", "-pk")
     marks = voice_search.marks_for(viewer, "voice.read")
@@ -99,9 +101,9 @@ def _voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
     named = Q(ticket=typed) if number else Q(ticket=typed) | spoke_as(typed, marks)  # or the name and door she gave
     if PART.fullmatch(typed):
         named |= Q(thread__number__icontains=typed)
-    if (called := Voice.objects.filter(named, viewer.scope("voice.read", lookup="below"))).exists():
+    if (called := Voice.objects.filter(named, viewer.build_scope_filter("voice.read", lookup="below"))).exists():
         found = rows.filter(Q(pk__in=called.values("pk")) | Q(pk__in=found.values("pk"))).order_by("-heard_at", "-pk")
-    return gate.visible(found, viewer, "search").filter(viewer.scope("voice.read"))
+    return gate.visible(found, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
 def _voice(row: Voice, words: Sequence[str]) -> Hit:
@@ -143,7 +145,7 @@ def _number(words: str, viewer: Viewer, *, works: bool) -> str:
         number = parse(words)
     except BadNumber:
         return ""
-    if works and Matter.objects.filter(viewer.scope("voice.read"), thread__number=number).exists():
+    if works and Matter.objects.filter(viewer.build_scope_filter("voice.read"), thread__number=number).exists():
         return reverse("voice:matter_desk", args=[number])
     if works and gate.visible(Voice.objects.filter(thread__number=number), viewer, "search").exists():
         return reverse("voice:voice_desk", args=[number])

@@ -63,7 +63,7 @@ def offered(context: template.Context, content: SafeString) -> str:
     """Omit the content if its first link leads to a feature switched off at `place` or for the viewer."""
     href = content.partition('href="')[2].partition('"')[0]
     path = getattr(context.get("place"), "path", "")
-    return content if get_switches().keeps_link(href, context.get("request"), path) else ""
+    return content if get_switches().should_show_link(href, context.get("request"), path) else ""
 
 
 TAG_ICONS = {"late": "triangle-alert", "soon": "clock", "now": "hourglass", "done": "check", "party": "flag"}
@@ -210,13 +210,13 @@ def minutes(value: int | None) -> str:
 @register.filter
 def of_unit(name: str) -> str:
     """Translate a unit's stored name into the visitor's language."""
-    return NAMES.title(name)
+    return NAMES.translate_name(name)
 
 
 @register.filter
 def of_place(name: str) -> str:
     """Translate a place's stored name into the visitor's language."""
-    return PLACE_NAMES.title(name)
+    return PLACE_NAMES.translate_name(name)
 
 
 @register.simple_tag(takes_context=True)
@@ -277,7 +277,7 @@ def phrases(text: str) -> SafeString:
 @register.filter
 def retold(text: str) -> str:
     """Translate a title that Mulin composed and stored in Chinese into the visitor's language."""
-    return retelling.retold(text, NAMES.title)
+    return retelling.retold(text, NAMES.translate_name)
 
 
 @register.filter

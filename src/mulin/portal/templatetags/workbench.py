@@ -23,7 +23,7 @@ def saved_views(context: template.Context, asked: ListRequest) -> list[tuple[Sav
     if not asked.listing.filters:
         return []
     request = context["request"]
-    return [(view, asked.is_current(view.url)) for view in list_saved_views(request.viewer, request.path)]
+    return [(view, asked.is_current_tab(view.url)) for view in list_saved_views(request.viewer, request.path)]
 
 
 @register.filter

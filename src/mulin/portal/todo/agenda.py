@@ -80,7 +80,7 @@ def _list_visits(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
 
 def list_topics(viewer: Viewer, now: datetime) -> list[Topic]:
     """List the matters reported more than once in the last two weeks, most reported first."""
-    here = viewer.scope("voice.read", "matter__place_path")
+    here = viewer.build_scope_filter("voice.read", "matter__place_path")
     links = VoiceLink.objects.filter(here, undone_at=None, voice__heard_at__gte=now - timedelta(days=TOPIC_DAYS))
     counted = links.values_list("matter__thread__number", "matter__title").annotate(n=Count("pk")).filter(n__gt=1)
     rows = counted.order_by("-n", "-matter__thread__number")[:TOPICS]

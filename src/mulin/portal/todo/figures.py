@@ -45,7 +45,7 @@ def list_figures(viewer: Viewer, items: Sequence[Item], now: datetime) -> list[F
         ]
     if viewer.can_somewhere("voice.judge"):
         own.append(Figure(_("待回访居民"), voices.to_ask(viewer).count(), reverse("voice:calls")))
-    if viewer.can_somewhere("care.confirm") and get_switches().offers("care.confirm", viewer):
+    if viewer.can_somewhere("care.confirm") and get_switches().is_enabled_for("care.confirm", viewer):
         own.append(_count_kind(items, _("待核实走访"), "care.confirm")._replace(href=reverse("care:confirming")))
     if viewer.can_somewhere("system.run"):
         own.append(_count_kind(items, _("夜间任务失败"), "upkeep.night")._replace(warm=True))
@@ -67,7 +67,7 @@ def _count_view(items: Sequence[Item], label: str, view: str) -> Figure:
 
 
 def _count_matters(viewer: Viewer, now: datetime) -> dict[str, Any]:
-    today, here = local_day(now), viewer.scope("voice.read", lookup="below")
+    today, here = local_day(now), viewer.build_scope_filter("voice.read", lookup="below")
     found = voices.waiting(viewer).aggregate(
         waiting=Count("pk"), new=Count("pk", filter=Q(recorded_at__gte=midnight(today)))
     )
@@ -82,7 +82,7 @@ def _count_matters(viewer: Viewer, now: datetime) -> dict[str, Any]:
 
 def _list_matter_figures(viewer: Viewer, now: datetime) -> list[Figure]:
     today = local_day(now)
-    n = once(lambda: _count_matters(viewer, now), "todo", viewer.scope("voice.read"), now=now)
+    n = once(lambda: _count_matters(viewer, now), "todo", viewer.build_scope_filter("voice.read"), now=now)
     # A deadline at midnight belongs to the day before, hence the second.
     longest = (today - local_day(n["oldest"] - timedelta(seconds=1))).days if n["oldest"] else 0
 

@@ -37,7 +37,7 @@ class Rule:
     keys: int = 3
 
     @classmethod
-    def read(cls, text: str) -> Rule:
+    def parse_setting(cls, text: str) -> Rule:
         """Parse a MULIN_BACKUP_KEEP value such as `14,8,3` into a retention rule.
 
         Raises
@@ -109,35 +109,35 @@ class Shelf:
         """Return the subfolder of keys files, which should be copied to a different place than the sets."""
         return self.root / "keys"
 
-    def complete(self) -> list[Path]:
+    def list_complete_sets(self) -> list[Path]:
         """List finished backup sets, oldest state first; sets of an earlier installation come first."""
-        found = self._ranked()
+        found = self._rank_sets()
         current = max(found.values(), key=lambda said: said[1].sequence)[0] if found else ""
         return sorted(found, key=lambda one: (found[one][0] == current or not current, found[one][1], one.name))
 
-    def made_last(self) -> Path | None:
+    def find_last_made_set(self) -> Path | None:
         """Return the backup set made last, which is also the newest unless an older state was restored."""
-        found = self._ranked()
+        found = self._rank_sets()
         return max(found, key=lambda one: (found[one][1].sequence, one.name), default=None)
 
     def next_sequence(self, now: datetime) -> int:
         """Return the sequence number for a new backup set, higher than that of every existing set."""
-        return max([order.milliseconds(now), *(rank.sequence + 1 for _first, rank in self._ranked().values())])
+        return max([order.milliseconds(now), *(rank.sequence + 1 for _first, rank in self._rank_sets().values())])
 
-    def _ranked(self) -> dict[Path, tuple[str, order.Rank]]:
+    def _rank_sets(self) -> dict[Path, tuple[str, order.Rank]]:
         return {
             path.parent: order.peek(path)
             for path in self.sets.glob(f"*/{MANIFEST}")
             if NAME.fullmatch(path.parent.name)
         }
 
-    def keys_files(self) -> list[Path]:
+    def list_keys_files(self) -> list[Path]:
         """List the folder's keys files, sorted by name."""
         found = self.keys.glob("*.keys*") if self.keys.is_dir() else ()
         return sorted(one for one in found if NAME.fullmatch(one.name.split(".")[0]))
 
     @contextmanager
-    def alone(self) -> Iterator[None]:
+    def lock_folder(self) -> Iterator[None]:
         """Lock the backup folder for one backup at a time, and delete partial files of a killed run.
 
         Raises
@@ -159,17 +159,17 @@ class Shelf:
                 fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except OSError as error:
                 raise Unusable("另一个备份正在做，等它做完。 Another backup is being made; wait for it.") from error
-            self.tidy()
+            self.delete_partial_files()
             yield
         finally:
             os.close(handle)
 
-    def tidy(self) -> None:
+    def delete_partial_files(self) -> None:
         """Delete half-written sets and keys files; the caller must hold the folder's lock."""
         for half in [*self.sets.glob(".making-*"), *self.keys.glob(".making-*")]:
             shutil.rmtree(half, ignore_errors=True) if half.is_dir() else half.unlink()
 
-    def thin(self, rule: Rule, now: datetime, *, spare: str = "", newer_keys: Path | None = None) -> list[str]:
+    def prune_expired(self, rule: Rule, now: datetime, *, spare: str = "", newer_keys: Path | None = None) -> list[str]:
         """Delete the sets and keys files that the retention rule no longer keeps; return their names.
 
         The newest set, the one made last and the one named by `spare` stay with their keys, whatever the
@@ -177,8 +177,8 @@ class Shelf:
         keys of those sets expire by the rule too.
         """
         gone: list[str] = []
-        complete = self.complete()
-        names = [spare, *(one.name for one in [*complete[-1:], self.made_last()] if one)]
+        complete = self.list_complete_sets()
+        names = [spare, *(one.name for one in [*complete[-1:], self.find_last_made_set()] if one)]
         needed = {moment_of(name) for name in names if name}
         sets = {moment_of(one.name): one for one in complete}
         for moment in sorted(sets.keys() - kept_sets(sets, rule, now) - needed):
@@ -186,7 +186,7 @@ class Shelf:
             sets[moment].rename(going)  # half-removed is never taken for a set
             shutil.rmtree(going)
             gone.append(sets[moment].name)
-        keys = {moment_of(one.name.split(".")[0]): one for one in self.keys_files()}
+        keys = {moment_of(one.name.split(".")[0]): one for one in self.list_keys_files()}
         kept = kept_keys(keys, rule, now)
         if newer_keys:
             needed = {moment_of(newer_keys.name.split(".")[0])}

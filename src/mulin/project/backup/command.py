@@ -101,7 +101,7 @@ def backup(args: argparse.Namespace) -> int:
         _say(f"  过期清掉 removed: {' '.join(made.gone)}")
     for name in closed.missing:
         _say(f"! 附件 {name} 不在磁盘上，这一份里没有它。 This attachment is not on the disk, so not in the set.")
-    if (newest := shelf.complete()[-1]) != made.folder:
+    if (newest := shelf.list_complete_sets()[-1]) != made.folder:
         _say(
             f"! {newest.name} 的台账比这一份长，不写明就会恢复它；是特意退回来的，请把它和它的密钥文件挪走。\n"
             "  That set has a longer register and is restored by default; if you went back on purpose, move it away."

@@ -34,11 +34,11 @@ def send(made: Made, plan: Plan, *, now: datetime) -> list[Path]:
         shelf = Shelf(root)
         try:
             _need_usable(shelf, made)
-            with shelf.alone():
+            with shelf.lock_folder():
                 if copy is _copy_set:  # makes room; old keys go only once the new ones are there
-                    shelf.thin(plan.rule, now, spare=made.folder.name)
+                    shelf.prune_expired(plan.rule, now, spare=made.folder.name)
                 copies.append(copy(made, shelf))
-                shelf.thin(plan.rule, now, spare=made.folder.name)
+                shelf.prune_expired(plan.rule, now, spare=made.folder.name)
         except (OSError, Unusable) as error:
             failures.append(
                 f"备份做好了，但是没有抄到 {root}：{why(error) or error} The backup was made, but not copied there."
@@ -52,11 +52,11 @@ def send_keys(keys: Path, plan: Plan, *, now: datetime) -> None:
     """Copy a keys file written without a set to its secondary location, and prune both such locations."""
     if plan.keys_copy and Shelf(plan.keys_copy).keys.is_dir():
         shelf = Shelf(plan.keys_copy)
-        with shelf.alone():
-            shelf.thin(plan.rule, now, newer_keys=_store_keys(keys, shelf))
+        with shelf.lock_folder():
+            shelf.prune_expired(plan.rule, now, newer_keys=_store_keys(keys, shelf))
     if plan.sets_copy and plan.sets_copy != plan.keys_copy and Shelf(plan.sets_copy).sets.is_dir():
-        with Shelf(plan.sets_copy).alone():
-            Shelf(plan.sets_copy).thin(plan.rule, now)
+        with Shelf(plan.sets_copy).lock_folder():
+            Shelf(plan.sets_copy).prune_expired(plan.rule, now)
 
 
 def _need_usable(shelf: Shelf, made: Made) -> None:
@@ -64,7 +64,7 @@ def _need_usable(shelf: Shelf, made: Made) -> None:
         raise Unusable("没有这个文件夹，请看盘挂上了没有。 No such folder: is the disk mounted?")
     if shelf.sets == made.folder.parent:
         raise Unusable("这就是备份自己的文件夹，请另指一处。 This is the backup folder itself.")
-    if {order.peek(one / MANIFEST)[0] for one in shelf.complete()} - {"", made.manifest.first}:
+    if {order.peek(one / MANIFEST)[0] for one in shelf.list_complete_sets()} - {"", made.manifest.first}:
         raise Unusable("那里放着别的街道的备份，请各用一个文件夹。 It holds the backups of another installation.")
 
 
@@ -82,7 +82,7 @@ def _store_keys(keys: Path, shelf: Shelf) -> Path:
 
 def _copy_set(made: Made, shelf: Shelf) -> Path:
     partial, target = shelf.sets / f".making-{made.folder.name}", shelf.sets / made.folder.name
-    earlier = shelf.made_last()
+    earlier = shelf.find_last_made_set()
     partial.mkdir(mode=0o700)
     store(partial / MANIFEST, chunks(made.folder / MANIFEST), None)
     parts = [(part.name, part.size, part.sha256) for part in made.manifest.parts]

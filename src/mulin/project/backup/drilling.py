@@ -34,7 +34,7 @@ def drill(shelf: Shelf, *, now: datetime, identity: Path | None = None, name: st
     Unusable
         There is no set yet.
     """
-    sets = [one for one in shelf.complete() if name in {"", one.name}]
+    sets = [one for one in shelf.list_complete_sets() if name in {"", one.name}]
     if name and not sets:
         raise Unusable(f"{shelf.sets} 里没有叫 {name} 的备份。 There is no set of that name.")
     if not sets:

@@ -90,7 +90,7 @@ def _texts(keys: Keys, now: datetime) -> int:
     silent = {row.uuid: row for row in _named(Sealed.objects.filter(shredded_at=None), gone)}
     with writing(by=BY, now=now) as writer:
         for thread, names in _said(set(silent)).items():
-            writer.entry(thread, "redacted", {"sealed": sorted(str(name) for name in names)})
+            writer.add_entry(thread, "redacted", {"sealed": sorted(str(name) for name in names)})
         for row in silent.values():
             shred(row, now=now)
     return len(gone) + sum(voice.words.uuid not in gone for voice in withdrawn)

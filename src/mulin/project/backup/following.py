@@ -17,8 +17,8 @@ def follow_other_servers(now: datetime) -> None:
     """Write a new keys file and prune the local backup folder, once after each backup by another server."""
     plan = status.plan()
     shelf, newest = Shelf(plan.root), status.last_backup()
-    if not plan.on or newest is None or not newest.server or not shelf.complete():
+    if not plan.on or newest is None or not newest.server or not shelf.list_complete_sets():
         return
-    written = [moment_of(path.name.split(".")[0]) for path in shelf.keys_files()]
+    written = [moment_of(path.name.split(".")[0]) for path in shelf.list_keys_files()]
     if newest.at <= now and all(moment < moment_of(newest.name) for moment in written):
         send_keys(making.make_keys(shelf, plan.rule, now=now, recipient=plan.recipient), plan, now=now)

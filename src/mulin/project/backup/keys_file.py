@@ -98,7 +98,7 @@ def _lines(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) 
 def written(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) -> Iterator[bytes]:
     """Yield the gzipped bytes of a keys file, whose last line is the hash of all earlier lines."""
 
-    def plain() -> Iterator[bytes]:
+    def stream_lines() -> Iterator[bytes]:
         total = hashlib.sha256()
         for line in _lines(snapshot, keys, header):
             data = canon.dumps(line).encode() + b"\n"
@@ -106,7 +106,7 @@ def written(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any])
             yield data
         yield canon.dumps({"end": total.hexdigest()}).encode() + b"\n"
 
-    return squeezed(plain())
+    return squeezed(stream_lines())
 
 
 def read(path: Path, identity: pyrage.x25519.Identity | None, out: IO[bytes]) -> Keys:

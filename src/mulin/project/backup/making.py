@@ -66,12 +66,12 @@ def make(shelf: Shelf, rule: Rule, *, now: datetime, recipient: str = "") -> Mad
     """
     sealed_to = recipient_of(recipient)
     name = name_of(now)
-    with shelf.alone(), scratch(settings.HOME) as plain:
+    with shelf.lock_folder(), scratch(settings.HOME) as plain:
         if (shelf.sets / name).exists():
             raise Unusable("这一秒已经做过一份。 There is a set of this very second already.")
         making = shelf.sets / f".making-{name}"
         try:
-            gone = shelf.thin(rule, now)  # before, too: a disk that is full stays full otherwise
+            gone = shelf.prune_expired(rule, now)  # before, too: a disk that is full stays full otherwise
             making.mkdir(mode=0o700)
             with taken(plain) as snapshot:
                 closed, keys = _write(making, snapshot, shelf, now=now, name=name, sealed_to=sealed_to)
@@ -86,8 +86,8 @@ def make(shelf: Shelf, rule: Rule, *, now: datetime, recipient: str = "") -> Mad
                 raise
             raise Unusable(f"备份没有写成：{said}。 The backup could not be written ({error}).") from error
         finally:
-            shelf.tidy()
-        gone += shelf.thin(rule, now)
+            shelf.delete_partial_files()
+        gone += shelf.prune_expired(rule, now)
     return Made(shelf.sets / name, closed, keys, gone)
 
 
@@ -96,7 +96,7 @@ def make_keys(shelf: Shelf, rule: Rule, *, now: datetime, recipient: str = "") -
     sealed_to = recipient_of(recipient)
     keys = shelf.keys / f"{name_of(now)}.keys{'.age' if sealed_to else ''}"
     half = keys.with_name(f".making-{keys.name}")
-    with shelf.alone(), scratch(settings.HOME) as plain:
+    with shelf.lock_folder(), scratch(settings.HOME) as plain:
         with taken(plain) as snapshot:
             header = {
                 "made_at": now.isoformat(),
@@ -107,7 +107,7 @@ def make_keys(shelf: Shelf, rule: Rule, *, now: datetime, recipient: str = "") -
             store(half, keys_file.written(snapshot, keys_file.keys_in(snapshot), header), sealed_to)
         half.replace(keys)
         sync_folder(shelf.keys)
-        shelf.thin(rule, now, newer_keys=keys)
+        shelf.prune_expired(rule, now, newer_keys=keys)
     return keys
 
 
@@ -202,7 +202,7 @@ def _linked(source: Path, target: Path, size: int, sha256: str) -> bool:
 
 def _earlier(shelf: Shelf, recipient: str) -> dict[str, tuple[Path, int, str]]:
     """Index the files of the newest readable backup set, if that set is encrypted to the same key."""
-    for folder in reversed(shelf.complete()):
+    for folder in reversed(shelf.list_complete_sets()):
         try:
             before = manifest.read(folder)
         except Unusable:

@@ -56,7 +56,7 @@ class Manifest:
         """Return the time at which the backup set was made."""
         return datetime.fromisoformat(self.made_at)
 
-    def part(self, name: str) -> Part:
+    def get_part(self, name: str) -> Part:
         """Return the backup part whose file name starts with `name`."""
         return next(part for part in self.parts if part.name.startswith(name))
 

@@ -31,9 +31,9 @@ class Opened:
     identity: pyrage.x25519.Identity | None
     damaged: list[str]
 
-    def part(self, name: str) -> Path:
+    def get_part_path(self, name: str) -> Path:
         """Return the path of the backup part whose file name starts with `name`."""
-        return self.folder / self.manifest.part(name).name
+        return self.folder / self.manifest.get_part(name).name
 
 
 @contextmanager
@@ -106,7 +106,7 @@ def newest(sets: list[Path]) -> Path:
 
 def _folder(source: Path, scratch: Path) -> Path:
     if source.is_dir():
-        sets = Shelf(source).complete()
+        sets = Shelf(source).list_complete_sets()
         return newest(sets) if sets and not (source / MANIFEST).exists() else source
     if not source.is_file():
         raise Unusable(f"没有这份备份：{source}。 There is no such backup.")
@@ -135,7 +135,7 @@ def keys_files(folder: Path, named: Path | None) -> list[Path]:
     if named is not None and not named.is_dir():
         return [named]
     for root in (named, named.parent) if named else (folder, folder.parent, folder.parent.parent):
-        if found := Shelf(root).keys_files():
+        if found := Shelf(root).list_keys_files():
             return found
     raise Unusable(
         "找不到密钥文件，请用 --keys 指明文件或文件夹。 No keys file found: name it or its folder with --keys."

@@ -70,11 +70,11 @@ def newest_keys(found: Opened, paths: list[Path], plain: Path) -> Keys:
         except Unusable as no:
             broken[path] = no
 
-    def merit(path: Path) -> tuple[bool, bool, order.Rank]:
+    def rank_keys_file(path: Path) -> tuple[bool, bool, order.Rank]:
         keys = readable[path]
         return one.first in {"", keys.first}, _covers(keys, one), order.rank(keys.heads, keys.sequence)
 
-    ranked = sorted(readable, key=merit)
+    ranked = sorted(readable, key=rank_keys_file)
     if broken and (not ranked or max(broken) > ranked[-1]):
         raise broken[max(broken)]
     return readable[ranked[-1]]
@@ -155,7 +155,7 @@ def _sealed_rows(found: Opened, keys: Keys) -> Iterator[tuple[list[str], Any, by
     with scratch(settings.HOME) as plain:
         with private(plain / "sealed") as out:
             unsqueezed = Unsqueezed(out)
-            pour(found.part("sealed"), unsqueezed, found.identity)
+            pour(found.get_part_path("sealed"), unsqueezed, found.identity)
             unsqueezed.end()
         with (plain / "sealed").open("rb") as lines:
             yield from locked.opened(lines, keys.keys, found.manifest)
@@ -191,7 +191,7 @@ def _into_sqlite(found: Opened, keys: Keys) -> None:
     connection.close()
     with private(target) as out:
         unsqueezed = Unsqueezed(out)
-        pour(found.part("data"), unsqueezed, found.identity)
+        pour(found.get_part_path("data"), unsqueezed, found.identity)
         unsqueezed.end()
     try:
         with closing(sqlite3.connect(target)) as plain:
@@ -218,7 +218,7 @@ def _into_postgres(found: Opened, keys: Keys) -> None:
             cursor.execute(f'DROP SCHEMA IF EXISTS "{name}"')
     with scratch(settings.HOME) as plain:
         with private(plain / "data") as out:
-            pour(found.part("data"), out, found.identity)
+            pour(found.get_part_path("data"), out, found.identity)
         for section in ("pre-data", "data", "post-data"):
             command = [
                 tool("pg_restore"), "--no-owner", "--no-privileges", "--exit-on-error", f"--section={section}",

@@ -33,7 +33,7 @@ def backup(work: Work) -> None:
             status.publish_backup_status(work.now())
     except Unusable as no:
         raise Refusal(str(no)) from no
-    work.tell(
+    work.report_counters(
         rows=sum(made.manifest.counts.values()),
         files=made.manifest.files,
         missing=len(made.manifest.missing),
@@ -57,7 +57,7 @@ def drill(work: Work) -> None:
             status.publish_backup_status(work.now())
     except Unusable as no:
         raise Refusal(str(no)) from no
-    work.tell(checked=len(done.checked), wrong=len(done.wrong), milliseconds=int(done.seconds * 1000))
+    work.report_counters(checked=len(done.checked), wrong=len(done.wrong), milliseconds=int(done.seconds * 1000))
     if not done.good:
         raise Refusal(_("恢复演练没有通过，请运行 mulin drill 看原因。"))
 

@@ -81,7 +81,7 @@ def plan() -> Plan:
     return Plan(
         on=os.environ.get("MULIN_BACKUP", "on" if production else "off") == "on",
         root=Path(os.environ.get("MULIN_BACKUP_DIR") or settings.HOME / "backups").resolve(),
-        rule=Rule.read(os.environ.get("MULIN_BACKUP_KEEP", "14,8,3")),
+        rule=Rule.parse_setting(os.environ.get("MULIN_BACKUP_KEEP", "14,8,3")),
         recipient=os.environ.get("MULIN_BACKUP_RECIPIENT", ""),
         sets_copy=_folder("MULIN_BACKUP_COPY_DIR"),
         keys_copy=_folder("MULIN_BACKUP_KEYS_DIR") or _folder("MULIN_BACKUP_COPY_DIR"),
@@ -115,7 +115,7 @@ def last_backup(root: Path | None = None) -> Backup | None:
         return max(filter(None, found), key=lambda one: one.at, default=None)
     shelf = Shelf(root)
     try:
-        sets, folder = shelf.complete(), shelf.made_last()
+        sets, folder = shelf.list_complete_sets(), shelf.find_last_made_set()
         if folder is None:
             return None
         one = manifest.read(folder)

@@ -30,7 +30,7 @@ class Server:
 
     @classmethod
     @contextmanager
-    def started(cls) -> Iterator[Server]:
+    def run_temporarily(cls) -> Iterator[Server]:
         """Start a new PostgreSQL cluster, and stop and delete it when the context ends."""
         found = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"), reverse=True)
         initdb = str(found[0]) if found else shutil.which("initdb")
@@ -43,14 +43,16 @@ class Server:
             os.chown(folder, pwd.getpwnam("postgres").pw_uid, -1)
         server = cls(folder, Path(initdb).parent, user)
         try:
-            server.call("initdb", "-D", str(folder / "data"), "-A", "trust", "-U", "mulin", "-E", "UTF8", "--locale=C")
+            server.run_program(
+                "initdb", "-D", str(folder / "data"), "-A", "trust", "-U", "mulin", "-E", "UTF8", "--locale=C"
+            )
             server.start()
             yield server
         finally:
-            server.call("pg_ctl", "-D", str(folder / "data"), "-m", "immediate", "stop", check=False)
+            server.run_program("pg_ctl", "-D", str(folder / "data"), "-m", "immediate", "stop", check=False)
             shutil.rmtree(folder, ignore_errors=True)
 
-    def call(self, program: str, *arguments: str, check: bool = True) -> str:
+    def run_program(self, program: str, *arguments: str, check: bool = True) -> str:
         """Run a PostgreSQL program as the cluster's user and return its output."""
         done = subprocess.run(  # noqa: S603 - its own programs
             [str(self.binaries / program), *arguments],
@@ -67,20 +69,20 @@ class Server:
         """Start the PostgreSQL server and wait until it accepts connections."""
         settings = f"-k {self.folder} -c listen_addresses='' -c fsync=on -c synchronous_commit=on"
         data = str(self.folder / "data")
-        self.call("pg_ctl", "-D", data, "-w", "-o", settings, "-l", str(self.folder / "log"), "start")
+        self.run_program("pg_ctl", "-D", data, "-w", "-o", settings, "-l", str(self.folder / "log"), "start")
 
     def crash(self) -> None:
         """Stop the PostgreSQL server without a checkpoint and start it again."""
-        self.call("pg_ctl", "-D", str(self.folder / "data"), "-m", "immediate", "stop")
+        self.run_program("pg_ctl", "-D", str(self.folder / "data"), "-m", "immediate", "stop")
         self.start()
 
-    def pgbench(self, text: str, seconds: float) -> float:
+    def run_pgbench(self, text: str, seconds: float) -> float:
         """Run an SQL script in pgbench with eight clients and return the transactions per second."""
         script = self.folder / "transfer.sql"
         script.write_text(text)
         script.chmod(0o644)
         where = ("-h", str(self.folder), "-U", "mulin")
-        told = self.call(
+        told = self.run_program(
             "pgbench", *where, "-n", "-c8", "-j2", f"-T{max(1, round(seconds))}", "-f", str(script), "postgres"
         )
         return float(told.split("tps = ")[1].split()[0])
@@ -94,5 +96,5 @@ def database_url(options: Options, given: str = "") -> Iterator[str]:
     elif given:
         yield given
     else:
-        with Server.started() as server:
+        with Server.run_temporarily() as server:
             yield server.url

@@ -68,7 +68,7 @@ SELECT func_post(gen_random_uuid()::text, :a, :b, 5);
 def run(options: Options) -> Iterator[Figure]:
     """Measure ledger throughput on PostgreSQL and SQLite, and its consistency after server crashes."""
     rounds, seconds = (1, 2.0) if options.quick else (3, 4.0)
-    with tempfile.TemporaryDirectory(prefix="mulin-bench-") as folder, Server.started() as server:
+    with tempfile.TemporaryDirectory(prefix="mulin-bench-") as folder, Server.run_temporarily() as server:
         _populate(server.url)
         yield from _rates(server, rounds, seconds)
         yield from _sqlite(Path(folder), seconds * 2)
@@ -85,7 +85,7 @@ def _rates(server: Server, rounds: int, seconds: float) -> Iterator[Figure]:
             told = _together(name, server.url, workers, seconds, f"{name}{turn}")
             rates[name].append(told.rate)
             work[name].append(told.cpu_us)
-        rates["pgbench"].append(server.pgbench(PGBENCH, seconds))
+        rates["pgbench"].append(server.run_pgbench(PGBENCH, seconds))
     per, orm = {name: statistics.median(values) for name, values in rates.items()}, "Django ORM, 4 processes"
     notes = {"function": "one bare function through Django, no chain, no rules: what a single post could reach"}
     for name, peer in (("post", "orm"), ("function", "orm"), ("batch", "orm"), ("hot", "hot_orm")):

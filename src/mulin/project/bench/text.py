@@ -49,12 +49,12 @@ class Scores:
     values: dict[str, np.ndarray[Any, Any]]
     truth: dict[str, np.ndarray[Any, Any]]
 
-    def f1(self, kind: str) -> float | None:
+    def compute_macro_f1(self, kind: str) -> float | None:
         """Return the macro-F1 for one kind of text, or None if there are no cases."""
         values = self.values[kind]
         return macro_f1(self.truth[kind], values.argmax(axis=1), values.shape[1]) if len(values) else None
 
-    def top3(self, kind: str) -> float | None:
+    def compute_top3_accuracy(self, kind: str) -> float | None:
         """Return the share of cases whose true category is among the three highest scored."""
         order = np.argsort(-self.values[kind], axis=1)[:, :3]
         return float((order == self.truth[kind][:, None]).any(axis=1).mean()) if len(order) else None
@@ -79,7 +79,9 @@ class Plain:
             )
             self.views.append((vectors, svm))
 
-    def values(self, titles: Sequence[str], details: Sequence[str], count: int) -> np.ndarray[Any, Any]:
+    def compute_decision_values(
+        self, titles: Sequence[str], details: Sequence[str], count: int
+    ) -> np.ndarray[Any, Any]:
         """Return the summed decision values of compacted titles and details."""
         total = np.zeros((len(titles), count))
         for view, texts in zip(self.views, (titles, details), strict=True):
@@ -113,13 +115,21 @@ def run(options: Options) -> Iterator[Figure]:
     ours, plain, last = _judge(folds, labels, words, with_peer=bool(peer))
     note = f"{len(folds[0][0])} learnt, " + (f"{len(test)} held back" if test else f"{len(folds)} of {FOLDS} folds")
     for kind in KINDS:
-        theirs = plain.f1(kind) if plain else None
+        theirs = plain.compute_macro_f1(kind) if plain else None
         yield Figure(
-            f"{kind}.macro_f1", ours.f1(kind), "", len(folds), PEER, theirs, TARGETS[kind], at_most=False, note=note
+            f"{kind}.macro_f1",
+            ours.compute_macro_f1(kind),
+            "",
+            len(folds),
+            PEER,
+            theirs,
+            TARGETS[kind],
+            at_most=False,
+            note=note,
         )
         yield Figure(f"baseline.{kind}.macro_f1", theirs, "", note="" if plain else "scikit-learn is not installed")
     kind = "messages" if len(ours.truth["messages"]) else "details" if len(ours.truth["details"]) else "titles"
-    yield Figure("messages.top3", ours.top3(kind), target=0.99, at_most=False, note=f"of {kind}")
+    yield Figure("messages.top3", ours.compute_top3_accuracy(kind), target=0.99, at_most=False, note=f"of {kind}")
     yield from _speed(folds, labels, words, last, options, with_peer=bool(peer))
     yield from _topics(options)
 
@@ -144,7 +154,7 @@ def _judge(
             ours[kind].append(values)
             truth[kind] += [labels.index(e.label) for e in cases]
             if plain:
-                theirs[kind].append(plain.values(titles, details, len(labels)))
+                theirs[kind].append(plain.compute_decision_values(titles, details, len(labels)))
     assert model is not None  # noqa: S101
     right = {kind: np.array(truth[kind], np.int64) for kind in KINDS}
     peer = Scores({kind: np.concatenate(theirs[kind]) for kind in KINDS}, right) if with_peer else None

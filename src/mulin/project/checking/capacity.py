@@ -29,7 +29,7 @@ def of_machine() -> Iterator[Finding]:
     try:
         sizes.connections()
     except NotReady as no:
-        yield Finding.of(UNSAFE, "settings", str(no))
+        yield Finding.from_message(UNSAFE, "settings", str(no))
     with suppress(OSError):
         yield from memory(Path("/proc/meminfo").read_text(encoding="ascii"))
     with suppress(OSError, subprocess.SubprocessError):

@@ -36,10 +36,10 @@ def findings(now: datetime) -> Iterator[Finding]:
             return
         steps, refusal = behind(), newer()
     except DatabaseError as error:
-        yield Finding.of(UNSAFE, "database", faults.of_database(error))
+        yield Finding.from_message(UNSAFE, "database", faults.of_database(error))
         return
     if refusal:
-        yield Finding.of(UNSAFE, "newer", refusal)
+        yield Finding.from_message(UNSAFE, "newer", refusal)
         return
     if steps:
         yield Finding(

@@ -19,7 +19,7 @@ class Finding:
     do_en: str
 
     @classmethod
-    def of(cls, level: int, code: str, text: str) -> Finding:
+    def from_message(cls, level: int, code: str, text: str) -> Finding:
         """Build a finding from a two-line message, Chinese then English, that already includes the remedy."""
         zh, _newline, en = text.partition("\n")
         return cls(level, code, zh, en, "", "")

@@ -84,7 +84,7 @@ def offer_routes(request: Request) -> HttpResponse:
         return redirect("checklist:units")
     subject = build_subject("checklist/routing_facts.html")
 
-    def run(form: RoutingForm) -> HttpResponse | None:
+    def preview_or_save_routes(form: RoutingForm) -> HttpResponse | None:
         firms, handlers = form.get_firms(), form.get_handlers()
         planned = table.plan_routes(firms, handlers)
         shown = show_preview(request, subject, action, form, _build_preview(table, planned, firms))
@@ -95,7 +95,7 @@ def offer_routes(request: Request) -> HttpResponse:
 
     action = Action(
         _("派单分工"),
-        run,
+        preview_or_save_routes,
         partial(RoutingForm, table=table),
         fields="checklist/routing_fields.html",
         note=_("从今天起按它推荐承办单位，受理时还可以另选。已经派单的事项不变。"),

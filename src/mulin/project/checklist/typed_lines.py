@@ -61,7 +61,7 @@ class LineReader:
         self._codes = {place.name_key: place.code for place in self._homes}
         self._units = {unit.name_key for unit in units()}
 
-    def read_communities(self, line: str) -> Iterator[Cells]:
+    def parse_community_line(self, line: str) -> Iterator[Cells]:
         """Parse a line with one community's name, optional code and phone number, or with several names."""
         words, phone = split_line(line)
         codes = [word.upper() for word in words if _CODE.fullmatch(word)]
@@ -76,11 +76,11 @@ class LineReader:
             yield {
                 "name": name,
                 "kind": str((kind or _read_kind(name, sure=name != written)).label),
-                "code": self._choose_code(name, codes[0] if codes else ""),
+                "code": self._choose_community_code(name, codes[0] if codes else ""),
                 "phone": phone,
             }
 
-    def _choose_code(self, name: str, typed: str) -> str:
+    def _choose_community_code(self, name: str, typed: str) -> str:
         key = name_key(name)
         known = self._codes.get(key)
         if known and typed and typed != known:
@@ -90,14 +90,14 @@ class LineReader:
         self._codes[key] = known or typed or suggest_code(name, {self._street.code, *self._codes.values()})
         return self._codes[key]
 
-    def read_staff(self, line: str) -> Iterator[Cells]:
+    def parse_staff_line(self, line: str) -> Iterator[Cells]:
         """Parse a name followed by roles, community or unit, and username in any order; drop any phone number."""
         name, *words = split_line(line)[0] or [""]
         if len(name) == 1 and words and len(words[0]) == 1:  # a name of two characters, widened
             name += words.pop(0)
         cells, roles = {"name": name}, []
         for word in words:
-            code = "role" if is_role(word) else self._find_staff_field(word)
+            code = "role" if is_role(word) else self._classify_staff_word(word)
             if code == "role":
                 roles.append(word)
             elif cells.setdefault(code, word) != word:
@@ -108,8 +108,8 @@ class LineReader:
             cells.setdefault("community", self._homes[0].name)
         yield cells | {"role": "、".join(roles) or role_names()[UNIT]}
 
-    def _find_staff_field(self, word: str) -> str:
-        if self._atlas.called(word, (Kind.STREET, *COMMUNITIES)) or word in {"街道", "全街道"}:
+    def _classify_staff_word(self, word: str) -> str:
+        if self._atlas.find_place_by_name(word, (Kind.STREET, *COMMUNITIES)) or word in {"街道", "全街道"}:
             return "community"
         if name_key(word) in self._units:
             return "group"
@@ -117,20 +117,20 @@ class LineReader:
             return "username"
         raise Refusal(_("看不懂“%(word)s”：不是角色，也不是登记过的社区或单位。") % {"word": word[:20]})
 
-    def read_units(self, line: str) -> Iterator[Cells]:
+    def parse_unit_line(self, line: str) -> Iterator[Cells]:
         """Parse a line with a unit's name and, optionally, its kind, the places served and its phone number."""
         words, phone = split_line(line)
         if not words:
             raise Refusal(_("请写名字。"))
         labels = {str(kind.label) for kind in GroupKind}
         kind = next((kind for pattern, kind in _UNIT_KINDS if pattern.search(words[0])), GroupKind.UNIT)
-        own = self._atlas.called(words[0], COMMUNITIES) if kind == GroupKind.COMMITTEE else None
+        own = self._atlas.find_place_by_name(words[0], COMMUNITIES) if kind == GroupKind.COMMITTEE else None
         cells = {"name": words[0], "kind": str(kind.label), "phone": phone}
         places = [own] if own else []
         for word in words[1:]:
             if word in labels:
                 cells["kind"] = word
-            elif place := self._atlas.called(word):
+            elif place := self._atlas.find_place_by_name(word):
                 places.append(place)
             else:
                 said = _("看不懂“%(word)s”：不是登记过的社区或小区。一行写一家单位，名称中间不要有空格。")
@@ -144,7 +144,7 @@ class LineReader:
         above = (one for one in self._atlas.by_path.values() if all(row.path.startswith(one.path) for row in places))
         return max(above, key=lambda one: len(one.path)) if places else self._street
 
-    def list_missing_bodies(self, typed: list[Cells]) -> Iterator[Cells]:
+    def list_missing_units(self, typed: list[Cells]) -> Iterator[Cells]:
         """Yield rows for the sub-district office and the committees that are neither registered nor typed."""
         there = {(cells["kind"], cells["community"]) for cells in typed}
         for place in list_without_body(self._street, self._homes):
@@ -157,9 +157,9 @@ class LineReader:
             if (str(kind.label), place.path) not in there:
                 yield {"name": name, "kind": str(kind.label), "community": place.path, "phone": place.phone}
 
-    def show_cell(self, code: str, text: str) -> str:
+    def format_preview_cell(self, code: str, text: str) -> str:
         """Format a cell for the preview, replacing a place's path with its name."""
-        place = self._atlas.called(text) if code == "community" and text else None
+        place = self._atlas.find_place_by_name(text) if code == "community" and text else None
         return place.title if place else text
 
 

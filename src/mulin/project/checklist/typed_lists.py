@@ -77,7 +77,7 @@ def add_communities(request: Request) -> HttpResponse:
         ("桂花社区 0571-88001234", "柳园社区 LYS", "荷塘村"),
         _("代号写在每个编号的最前面，以后不能改。想用别的字母，写在名称后面。"),
         ("name", "kind", "code", "phone"),
-        reader.read_communities,
+        reader.parse_community_line,
         Link(_("楼栋房屋"), reverse("places:list")),
     )
     return _serve(request, typed, reader)
@@ -96,7 +96,7 @@ def add_staff(request: Request) -> HttpResponse:
         ("王芳 书记 桂花社区", "李明 社工 荷塘村 liming", "周强 街道办"),
         _("保存以后打印初始密码，当面交给本人。登记了承办单位，单位的人也可以写在这里：姓名、单位。"),
         ("name", "role", "community", "group", "username"),
-        reader.read_staff,
+        reader.parse_staff_line,
         Link(_("账号与权限"), reverse("access:logins")),
         onward="access:slips",
     )
@@ -116,9 +116,9 @@ def add_units(request: Request) -> HttpResponse:
         ("安和物业 0571-88005678 桂花园", "城市管理科 0571-88002000", "自来水公司"),
         _("名称和电话是公开的。哪家物业管哪个小区，下一步还可以改。"),
         ("name", "kind", "community", "phone"),
-        reader.read_units,
+        reader.parse_unit_line,
         Link(_("单位与组织"), reverse("groups")),
-        complete=reader.list_missing_bodies,
+        complete=reader.list_missing_units,
     )
     return _serve(request, typed, reader)
 
@@ -126,7 +126,7 @@ def add_units(request: Request) -> HttpResponse:
 def _serve(request: Request, typed: TypedList, reader: LineReader) -> HttpResponse:
     subject = build_subject("checklist/typed_facts.html", typed=typed, upload=reverse(f"imports:{typed.kind.code}"))
 
-    def run(form: LinesForm) -> HttpResponse | str:
+    def preview_or_save_lines(form: LinesForm) -> HttpResponse | str:
         lines = form.cleaned_data["lines"].splitlines()
         rows, wrong = _read_lines(typed, lines)
         sheet, mapped = _build_sheet(typed, rows)
@@ -144,7 +144,14 @@ def _serve(request: Request, typed: TypedList, reader: LineReader) -> HttpRespon
             _store(request, typed, sheet, mapped)
         return shown or reverse(typed.onward)
 
-    action = Action(typed.title, run, partial(LinesForm, typed=typed), note=typed.note, button=_("检查"), success="")
+    action = Action(
+        typed.title,
+        preview_or_save_lines,
+        partial(LinesForm, typed=typed),
+        note=typed.note,
+        button=_("检查"),
+        success="",
+    )
     return serve_action(request, subject, action)
 
 
@@ -181,7 +188,7 @@ def _build_preview(typed: TypedList, reader: LineReader, rows: list[tuple[int, C
     return Table(
         _("读成了这样：新 %(new)s，改 %(changed)s，没变 %(same)s") % counts,
         [labels[code] for code in filled],
-        [[reader.show_cell(code, cells.get(code, "")) for code in filled] for _number, cells in rows],
+        [[reader.format_preview_cell(code, cells.get(code, "")) for code in filled] for _number, cells in rows],
         plan.notes,
     )
 

@@ -51,14 +51,14 @@ def join_office(request: Request) -> HttpResponse:
     if by.can("office.see", street.path):
         return redirect(onward)
 
-    def run(form: OnceForm) -> str:
+    def grant_office_role(form: OnceForm) -> str:
         login = cast("Login", request.user)
         grant_role(login, role="office", place=street, by=by, now=timezone.now(), key=form.cleaned_data["key"])
         return onward
 
     action = Action(
         _("兼任街道办"),
-        run,
+        grant_office_role,
         OnceForm,
         intro="checklist/office.html",
         note=_("立即生效，并记入公开台账。开通完了，可以在“账号与权限”里收回。"),
@@ -75,7 +75,7 @@ def make_backup(request: Request) -> HttpResponse:
     if not by.can("system.run", get_street(by).path):
         raise Http404
 
-    def run(form: OnceForm) -> str:
+    def queue_backup_job(form: OnceForm) -> str:
         key = f"{BACKUP}:{form.cleaned_data['key']}"
         with transaction.atomic():
             unfinished = Job.objects.filter(kind=BACKUP, asked_by=by.ref).exclude(state__in=[State.DONE, State.FAILED])
@@ -88,7 +88,7 @@ def make_backup(request: Request) -> HttpResponse:
         plan, unreadable = None, str(why)
     action = Action(
         _("现在备份"),
-        run,
+        queue_backup_job,
         OnceForm,
         intro="checklist/backup.html",
         note=_("备份在后台做，大家可以照常用。"),
@@ -102,13 +102,13 @@ def put_away(request: Request) -> HttpResponse:
     """Stop using the checklist as the landing page, although steps are left."""
     get_street(request.viewer)
 
-    def run(_form: object) -> str:
+    def finish_setup(_form: object) -> str:
         end_setup(timezone.now())
         return reverse("desk")
 
     action = Action(
         _("登录后不再显示"),
-        run,
+        finish_setup,
         note=_("以后登录直接到“待办”。清单还在菜单的“设置”里，照样自己打勾。"),
         button=_("保存"),
     )

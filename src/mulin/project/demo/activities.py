@@ -48,7 +48,7 @@ class Neighbourhood:
 
     def __init__(self, stage: Stage, code: str = HOME) -> None:
         self.stage, self.place = stage, stage.ground.communities[code]
-        self.worker, self.chance = stage.cast.worker(code, 0), random.Random("activities")  # noqa: S311
+        self.worker, self.chance = stage.cast.get_worker(code, 0), random.Random("activities")  # noqa: S311
         here = [one for one in stage.people.values() if one.place_path.startswith(self.place.path) and one.birth_year]
         aged = [(stage.today.year - (one.birth_year or 0), one) for one in here]
         self.old = [one for age, one in aged if 58 <= age <= 84]
@@ -58,84 +58,98 @@ class Neighbourhood:
         self.rooms = {one.name: one for one in Facility.objects.filter(name__in=(READING_ROOM, PARK)).order_by("-pk")}
         self.turn, self.free = 0, dict[datetime, list[Person]]()
 
-    def at(self, day: int, hour: float = 0) -> datetime:
+    def get_demo_datetime(self, day: int, hour: float = 0) -> datetime:
         """Return the datetime of an hour on a numbered day of the demo year."""
         return midnight(day_of(self.stage.today, day)) + timedelta(hours=hour)
 
-    def how(self, row: Activity, now: datetime) -> dict[str, Any]:
+    def build_action_kwargs(self, row: Activity, now: datetime) -> dict[str, Any]:
         """Return the keyword arguments common to all activity actions, and count one more action."""
         self.stage.done += 1
         return {"number": row.number, "by": self.worker, "now": now}
 
-    def when(self, day: int, starts: float, ends: float, room: str, helpers: int = 0, *, spot: str = "") -> When:
+    def build_session(
+        self, day: int, starts: float, ends: float, room: str, helpers: int = 0, *, spot: str = ""
+    ) -> When:
         """Build a session in a facility on the map, or at a named spot if the map has no such facility."""
         found = self.rooms.get(room)
-        return When(self.at(day, starts), self.at(day, ends), found, spot if found else f"{room}{spot}", helpers)
+        return When(
+            self.get_demo_datetime(day, starts),
+            self.get_demo_datetime(day, ends),
+            found,
+            spot if found else f"{room}{spot}",
+            helpers,
+        )
 
-    def announce(self, kind: str, words: Words, when: Sequence[When], now: datetime, **more: Any) -> Activity:
+    def announce_activity(self, kind: str, words: Words, when: Sequence[When], now: datetime, **more: Any) -> Activity:
         """Announce an activity as the community's worker."""
         self.stage.done += 1
         return planning.announce(kind=kind, words=words, place=self.place, when=when, by=self.worker, now=now, **more)
 
-    def living(self, people: Sequence[Person]) -> list[Person]:
+    def filter_current_residents(self, people: Sequence[Person]) -> list[Person]:
         """Return the given people who have not moved away, ordered by primary key."""
         left = set(Person.objects.filter(left_on__isnull=False).values_list("pk", flat=True))
         return sorted((one for one in people if one.pk not in left), key=lambda one: one.pk)
 
-    def helpers(self, row: Activity, order: int, many: int, now: datetime) -> list[Person]:
+    def assign_helpers(self, row: Activity, order: int, many: int, now: datetime) -> list[Person]:
         """Sign up the next young residents as helpers; return an empty list if the action refuses."""
         if now not in self.free:
             paired = set(Helper.objects.values_list("person", flat=True))
-            self.free[now] = self.living([one for one in self.young if one.pk not in paired])
+            self.free[now] = self.filter_current_residents([one for one in self.young if one.pk not in paired])
         free = self.free[now]
         some = [free[(self.turn + n) % len(free)] for n in range(min(many, len(free)))]
         self.turn += many
         with suppress(Refusal):
             if some:
-                signing.help_at(order=order, people=some, **self.how(row, now))
+                signing.help_at(order=order, people=some, **self.build_action_kwargs(row, now))
             return some
         return []
 
-    def course(
+    def seed_course(
         self, words: Words, day: int, weeks: int, seats: int, wanting: Sequence[Person], *, hour: float = 9
     ) -> Play:
         """Seed a weekly course: announced on `day`, sign-ups closed on day 7, first lesson on day 10."""
         teacher, days = self.old[-1], [day + 10 + 7 * week for week in range(weeks)]
-        yield (now := self.at(day, 9))
-        when = [self.when(one, hour, hour + 2, READING_ROOM, helpers=int(one == days[0])) for one in days]
-        window = Seats(seats + 2, 2, self.at(day + 7, 17), "活到老学到老")
-        row = self.announce("course", words, when, now, leader=teacher, seats=window)
-        yield (now := self.at(day + 2, 10))
-        signing.sign_up_all(parties=[[one] for one in self.living(wanting) if one != teacher], **self.how(row, now))
-        tea = {1: self.helpers(row, 1, 1, now)} if day + 10 < YEAR else {}
-        yield (now := self.at(day + 7, 17))
+        yield (now := self.get_demo_datetime(day, 9))
+        when = [self.build_session(one, hour, hour + 2, READING_ROOM, helpers=int(one == days[0])) for one in days]
+        window = Seats(seats + 2, 2, self.get_demo_datetime(day + 7, 17), "活到老学到老")
+        row = self.announce_activity("course", words, when, now, leader=teacher, seats=window)
+        yield (now := self.get_demo_datetime(day + 2, 10))
+        signing.sign_up_all(
+            parties=[[one] for one in self.filter_current_residents(wanting) if one != teacher],
+            **self.build_action_kwargs(row, now),
+        )
+        tea = {1: self.assign_helpers(row, 1, 1, now)} if day + 10 < YEAR else {}
+        yield (now := self.get_demo_datetime(day + 7, 17))
         places.advance(now=now)
-        yield (now := self.at(day + 8, 8))
+        yield (now := self.get_demo_datetime(day + 8, 8))
         places.advance(now=now)  # most nights of the demo only seal the day
         if row.sign_ups.filter(rank__isnull=False).exists():
-            places.posted(**self.how(row, now))
+            places.posted(**self.build_action_kwargs(row, now))
         for order, one in enumerate(days, 1):
-            yield (now := self.at(one + 1, 9))  # so yesterday's roll is still to be typed
+            yield (now := self.get_demo_datetime(one + 1, 9))  # so yesterday's roll is still to be typed
             listed = list(row.sign_ups.filter(state=SignUp.State.IN, occasion=None).order_by("pk"))
             away = [who for who in listed if self.chance.random() < 0.12]
             came = [*(who for who in listed if who not in away), *tea.get(order, ())]
-            rolls.take(order=order, came=came, excused=away[:1], signed=True, **self.how(row, now))
+            rolls.take(order=order, came=came, excused=away[:1], signed=True, **self.build_action_kwargs(row, now))
 
-    def weekly_class(self, words: Words, ahead: int, hour: int) -> Play:
+    def seed_running_course(self, words: Words, ahead: int, hour: int) -> Play:
         """Seed a four-lesson course whose first lesson is over and whose second is in `ahead` days."""
         first = YEAR + ahead - 7
         room = Facility.objects.filter(need="activity", place_path__startswith=self.place.path).order_by("pk").first()
-        yield (now := self.at(first - 8, 10))
+        yield (now := self.get_demo_datetime(first - 8, 10))
         spot = room.name if room else self.place.name
-        when = [self.when(first + 7 * week, hour, hour + 1.5, spot) for week in range(4)]
-        row = self.announce("course", words, when, now, seats=Seats(16))
-        signing.sign_up_all(parties=[[one] for one in self.living(self.old[: 6 + ahead])], **self.how(row, now))
+        when = [self.build_session(first + 7 * week, hour, hour + 1.5, spot) for week in range(4)]
+        row = self.announce_activity("course", words, when, now, seats=Seats(16))
+        signing.sign_up_all(
+            parties=[[one] for one in self.filter_current_residents(self.old[: 6 + ahead])],
+            **self.build_action_kwargs(row, now),
+        )
         if not Person.with_guests.filter(guest=True).exists():  # somebody's sister from the next town
-            signing.sign_up(party=[GUEST], **self.how(row, now))
-        yield (now := self.at(first, hour + 2))
+            signing.sign_up(party=[GUEST], **self.build_action_kwargs(row, now))
+        yield (now := self.get_demo_datetime(first, hour + 2))
         places.advance(now=now)  # most nights of the demo only seal the day
         came = list(row.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))[1:]
-        rolls.take(order=1, came=came, signed=True, **self.how(row, now))
+        rolls.take(order=1, came=came, signed=True, **self.build_action_kwargs(row, now))
 
     def telephone(self) -> Play:
         """Seed three terms of an oversubscribed smartphone course.
@@ -147,13 +161,15 @@ class Neighbourhood:
             name, new = f"学用智能手机（第{title}期）", many - len(waiting)
             wanting, fresh = [*waiting, *fresh[:new]], [*fresh[new:], *fresh[:new]]
             wanting = list(dict.fromkeys(wanting))
-            yield from self.course(
+            yield from self.seed_course(
                 Words(name, PHONE), day, 2 if day < 200 else 4, min(seats, len(wanting) * 3 // 4), wanting
             )
             lost = SignUp.objects.filter(activity__title=name, lost=True).select_related("person").order_by("pk")
             waiting = [one.person for one in lost if one.person]
 
-    def book(self, row: Activity, lines: Sequence[Sequence[Any]], now: datetime, *, planned: bool) -> None:
+    def record_activity_money(
+        self, row: Activity, lines: Sequence[Sequence[Any]], now: datetime, *, planned: bool
+    ) -> None:
         """Record an activity's planned or actual sums from rows of (kind, text, planned, actual) in yuan."""
         sums = [
             money.Sum(
@@ -166,30 +182,36 @@ class Neighbourhood:
             )
             for kind, what, plan, real in lines
         ]
-        planning.book(sums=sums, **self.how(row, now))
+        planning.book(sums=sums, **self.build_action_kwargs(row, now))
 
-    def campaign(self) -> Play:
+    def seed_flower_campaign(self) -> Play:
         """Seed a campaign of flowers for housebound residents, with a report that admits low turnout."""
         lines = [("gift", "花店捐的钱", 500, 500), ("things", "花苗八十盆", 480, 452)]
-        yield (now := self.at(110, 10))
+        yield (now := self.get_demo_datetime(110, 10))
         words = Words(
             "阳光+鲜花", "一起把花苗装盆，送到不大出门的邻居家里。", hope="每位独居老人窗台上有一盆花", hoped=60
         )
-        row = self.announce("campaign", words, [self.when(120, 9, 11, PARK, 4)], now)
-        self.book(row, lines, now, planned=True)
-        helping = self.helpers(row, 1, 4, now)
-        yield (now := self.at(120, 14))
-        rolls.take(order=1, came=[*helping, *self.living(self.old[:9])], guests=31, **self.how(row, now))
-        rolls.confirm(order=1, **self.how(row, now) | {"by": self.stage.cast.worker(HOME, 1)})
-        self.book(row, lines, now, planned=False)
+        row = self.announce_activity("campaign", words, [self.build_session(120, 9, 11, PARK, 4)], now)
+        self.record_activity_money(row, lines, now, planned=True)
+        helping = self.assign_helpers(row, 1, 4, now)
+        yield (now := self.get_demo_datetime(120, 14))
+        rolls.take(
+            order=1,
+            came=[*helping, *self.filter_current_residents(self.old[:9])],
+            guests=31,
+            **self.build_action_kwargs(row, now),
+        )
+        rolls.confirm(order=1, **self.build_action_kwargs(row, now) | {"by": self.stage.cast.get_worker(HOME, 1)})
+        self.record_activity_money(row, lines, now, planned=False)
         planning.report(
-            outcome="花都送到了。来的人比想的少，下回避开接孩子的钟点，早一个星期贴通知。", **self.how(row, now)
+            outcome="花都送到了。来的人比想的少，下回避开接孩子的钟点，早一个星期贴通知。",
+            **self.build_action_kwargs(row, now),
         )
 
-    def festival(self) -> Play:
+    def seed_festival(self) -> Play:
         """Seed a three-day festival led by the resident who holds the community's neighbour card."""
         plan, first = stories.read(Path(__file__).with_name("festival.toml")), YEAR - 2
-        yield (now := self.at(YEAR - 20, 10))
+        yield (now := self.get_demo_datetime(YEAR - 20, 10))
         words = Words(
             "桂花新村睦邻节",
             "三天，三十个节目和摊位，都是邻居自己张罗的。带上板凳，带上要磨的刀。",
@@ -197,41 +219,49 @@ class Neighbourhood:
             hope="让新搬来的和老住户搭上话",
             hoped=900,
         )
-        days = [self.when(first + n, 9, 17, PARK) for n in range(3)]
-        whole, items = self.announce("festival", words, days, now, leader=self.holder), []
+        days = [self.build_session(first + n, 9, 17, PARK) for n in range(3)]
+        whole, items = self.announce_activity("festival", words, days, now, leader=self.holder), []
         with writing(by=self.worker, now=now):
             for day, kind, title, starts, ends, spot, wanted, needs in plan["items"]:
                 hours = [(clock := time.fromisoformat(one)).hour + clock.minute / 60 for one in (starts, ends)]
-                when = self.when(first + day, hours[0], hours[1], PARK, wanted, spot=spot)
-                items.append((day, wanted, self.announce(kind, Words(title, needs=needs), [when], now, parent=whole)))
-            self.book(whole, plan["money"], now, planned=True)
-        yield (now := self.at(YEAR - 5, 15))
-        helping = {row.pk: self.helpers(row, 1, wanted - (wanted > 2), now) for _day, wanted, row in items if wanted}
-        yield (now := self.at(first, 18))
+                when = self.build_session(first + day, hours[0], hours[1], PARK, wanted, spot=spot)
+                items.append(
+                    (day, wanted, self.announce_activity(kind, Words(title, needs=needs), [when], now, parent=whole))
+                )
+            self.record_activity_money(whole, plan["money"], now, planned=True)
+        yield (now := self.get_demo_datetime(YEAR - 5, 15))
+        helping = {
+            row.pk: self.assign_helpers(row, 1, wanted - (wanted > 2), now) for _day, wanted, row in items if wanted
+        }
+        yield (now := self.get_demo_datetime(first, 18))
         with writing(by=self.worker, now=now):
             for row in (row for day, _wanted, row in items if day == 0):
                 guests = self.chance.randint(18, 70)
-                rolls.take(order=1, came=helping.get(row.pk, ()), guests=guests, **self.how(row, now))
+                rolls.take(order=1, came=helping.get(row.pk, ()), guests=guests, **self.build_action_kwargs(row, now))
                 if helping.get(row.pk):
-                    rolls.confirm(order=1, **self.how(row, now) | {"by": self.stage.cast.worker(HOME, 1)})
-            self.book(whole, plan["money"], now, planned=False)
-        yield (now := self.at(first, 19))
-        dates.change_day(day=day_of(self.stage.today, first + 1), why="预报全天大雨", **self.how(whole, now))
+                    rolls.confirm(
+                        order=1, **self.build_action_kwargs(row, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
+                    )
+            self.record_activity_money(whole, plan["money"], now, planned=False)
+        yield (now := self.get_demo_datetime(first, 19))
+        dates.change_day(
+            day=day_of(self.stage.today, first + 1), why="预报全天大雨", **self.build_action_kwargs(whole, now)
+        )
 
 
 def live(stage: Stage, communities: set[str]) -> Iterator[Play]:
     """Yield one timeline for each demo course, campaign and festival in the given communities."""
     for code, ahead, hour, title, text in ELSEWHERE:
         if code in communities and len((there := Neighbourhood(stage, code)).old) >= FEWEST:
-            yield there.weekly_class(Words(title, text), ahead, hour)
+            yield there.seed_running_course(Words(title, text), ahead, hour)
     if HOME not in communities or len((here := Neighbourhood(stage)).old) < FEWEST:
         return
     yield here.telephone()
     fraud = Words("骗子是怎么说话的", "片警讲本街道遇到过的骗法，大家一起练怎么挂电话。")
-    yield here.course(fraud, 280, 2, 20, here.old[5:21], hour=14)
+    yield here.seed_course(fraud, 280, 2, 20, here.old[5:21], hour=14)
     pills = Words("血压和吃药", "社区医院的医生来讲。把家里正在吃的药带来，一盒一盒看。")
-    yield here.course(pills, YEAR - 18, 6, 20, here.old[10:28], hour=14)
+    yield here.seed_course(pills, YEAR - 18, 6, 20, here.old[10:28], hour=14)
     brush = Words("从头学写毛笔字", "没拿过毛笔也能来，纸和墨这里有。")
-    yield here.course(brush, YEAR - 4, 6, 12, here.old[-15:-1])
-    yield here.campaign()
-    yield here.festival()
+    yield here.seed_course(brush, YEAR - 4, 6, 12, here.old[-15:-1])
+    yield here.seed_flower_campaign()
+    yield here.seed_festival()

@@ -25,29 +25,31 @@ def today(stage: Stage) -> Iterator[datetime]:
     """Seed a council meeting at 9:30 today, announced in time and open for check-in."""
     council = Gathering(stage, "GH", midnight(stage.today) + timedelta(hours=9, minutes=30))
     yield (now := council.begins - timedelta(days=4, hours=-1))
-    council.opened("council", "八千元零修费，先修哪一样", now)
-    with council.kept(now):
+    council.create_meeting("council", "八千元零修费，先修哪一样", now)
+    with council.batch_writes(now):
         meetings.add_item(number=council.number, title="八千元先修哪一样", purpose="decide", by=council.by, now=now)
-        council.takes_up([number_of("locker-beep")], "hear", now)
+        council.add_agenda_items([number_of("locker-beep")], "hear", now)
         meetings.send_material(number=council.number, order=1, text=MONEY, by=council.by, now=now)
-        council.lists(neighbours(stage, "GH", MEMBERS, "small repairs"), "member", now)
-        council.asks(["GH:property"], [], now)
-        council.hangs(
+        council.add_to_roll(neighbours(stage, "GH", MEMBERS, "small repairs"), "member", now)
+        council.invite_units(["GH:property"], [], now)
+        council.announce_meeting(
             "桂花新村居民议事厅", "钱不够都做，哪些先做，大家先勾一勾，再举手定。说得清为什么的，请早点来。", now, SHOWN
         )
     stage.done += 2
     yield (now := council.begins - timedelta(days=1))
-    council.answered(now)
+    council.answer_invitations(now)
 
 
 def soon(stage: Stage) -> Iterator[datetime]:
     """Seed a discussion meeting four days from now whose notice was posted yesterday."""
     talk = Gathering(stage, "YX", midnight(stage.today) + timedelta(days=4) + EVENING)
     yield (now := talk.begins - timedelta(days=5, hours=3))
-    talk.opened("talk", "年三十的锣鼓，敲到几点", now)
-    with talk.kept(now):
+    talk.create_meeting("talk", "年三十的锣鼓，敲到几点", now)
+    with talk.batch_writes(now):
         meetings.add_item(
             number=talk.number, title="守岁的和早睡的，各让一步在哪里", purpose="hear", by=talk.by, now=now
         )
-        talk.hangs("银杏里社区议事厅", "爱热闹的、怕吵的、家里有小孩和病人的，都请来。自带茶杯。", now, SHOWN)
+        talk.announce_meeting(
+            "银杏里社区议事厅", "爱热闹的、怕吵的、家里有小孩和病人的，都请来。自带茶杯。", now, SHOWN
+        )
     stage.done += 1

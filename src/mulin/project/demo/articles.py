@@ -68,10 +68,14 @@ class Written:
         self.day = day_of(stage.today, raw["day"])
         code = raw["community"]
         if code:
-            self.place, self.writer = stage.ground.communities[code], stage.cast.worker(code, turn)
+            self.place, self.writer = stage.ground.communities[code], stage.cast.get_worker(code, turn)
             self.reader = stage.cast.viewers[f"{code.lower()}-secretary"]
         else:
-            self.place, self.writer, self.reader = stage.ground.street, stage.cast.office(1), stage.cast.office(0)
+            self.place, self.writer, self.reader = (
+                stage.ground.street,
+                stage.cast.get_office_member(1),
+                stage.cast.get_office_member(0),
+            )
 
     def said(self, **changed: str) -> Wording:
         """Build the article's `Wording` from its TOML row, with optional overrides."""
@@ -92,9 +96,9 @@ class Written:
     def person(self) -> Person | None:
         """The resident who is recognisable in the article's last photo and consented to it, if any."""
         story = next((one for one in stories.load() if one.key == self.raw.get("shown")), None)
-        return self.stage.person(story.first) if story else None
+        return self.stage.get_speaker(story.first) if story else None
 
-    def _photos(self, article: Article, now: datetime) -> None:
+    def _add_photos(self, article: Article, now: datetime) -> None:
         captions, person = self.raw.get("photos", []), self.person
         for caption in captions:
             taken = Taken(caption, self.writer.name)
@@ -102,14 +106,14 @@ class Written:
                 taken = replace(taken, people=Photo.People.AGREED, shown=[person])
             photos.add(uuid=article.uuid, data=photo(caption), taken=taken, by=self.writer, now=now)
 
-    def play(self) -> Iterator[datetime]:
+    def seed_article(self) -> Iterator[datetime]:
         """Write the article in the afternoon, review it the next morning, then apply any later changes."""
         now, step = midnight(self.day) - timedelta(days=1) + WRITTEN, self.raw.get("step", "")
         yield now
         right, wrong = self.raw.get("before", ("", ""))
         first = self.said(text=self.raw["text"].replace(right, wrong)) if right else self.said()
         article = writing.begin(said=first, place=self.place, by=self.writer, now=now)
-        self._photos(article, now)
+        self._add_photos(article, now)
         reviewing.send(uuid=article.uuid, by=self.writer, now=now)
         self.stage.done += 2
         if step == "review":
@@ -121,9 +125,9 @@ class Written:
             reviewing.give_back(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
             return
         reviewing.approve(uuid=article.uuid, by=self.reader, now=now, on=now + NEXT_WEEK if step else None)
-        yield from self._later(article, self.reader, now + LATER)
+        yield from self._seed_later_changes(article, self.reader, now + LATER)
 
-    def _later(self, article: Article, by: Viewer, now: datetime) -> Iterator[datetime]:
+    def _seed_later_changes(self, article: Article, by: Viewer, now: datetime) -> Iterator[datetime]:
         """Correct or withdraw the article, or withdraw a photo consent, if the TOML row says so."""
         raw = self.raw
         if "correction" in raw:
@@ -131,7 +135,7 @@ class Written:
             writing.correct(
                 uuid=article.uuid, said=self.said(), correction=raw["correction"], based_on=1, by=by, now=now
             )
-            reviewing.confirm(uuid=article.uuid, by=self.stage.cast.office(2), now=now)
+            reviewing.confirm(uuid=article.uuid, by=self.stage.cast.get_office_member(2), now=now)
         if "withdraw" in raw:
             yield now
             reviewing.withdraw(uuid=article.uuid, why=raw["withdraw"], by=by, now=now)
@@ -145,4 +149,4 @@ def live(stage: Stage, communities: set[str]) -> Iterator[Iterator[datetime]]:
     """Yield one timeline for each article of the given communities and of the sub-district."""
     for turn, raw in enumerate(load()):
         if not raw["community"] or raw["community"] in communities:
-            yield Written(stage, raw, turn).play()
+            yield Written(stage, raw, turn).seed_article()

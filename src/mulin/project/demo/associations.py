@@ -64,7 +64,7 @@ def arrange(stage: Stage, communities: set[str], now: datetime) -> None:
 
 
 def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
-    grown, office = _grown(stage), stage.cast.office(2)
+    grown, office = _grown(stage), stage.cast.get_office_member(2)
     for kind in Association.Kind.values:
         for code, name, purpose, meets, *field in _file()[kind]:
             if code and code not in communities:
@@ -81,7 +81,7 @@ def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
                 place=stage.ground.communities[code] if code else stage.ground.street,
                 leader=members[0],
                 members=members,
-                by=stage.cast.worker(code, 0) if code else office,
+                by=stage.cast.get_worker(code, 0) if code else office,
                 now=now,
             )
             step = filing.REGISTERED if name == REGISTERED else filing.FILED
@@ -96,7 +96,7 @@ def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
 
 def _year(stage: Stage) -> Play:
     """Seed grants and purchases, one suspended association, one filing request and this year's accounts."""
-    office = stage.cast.office(2)
+    office = stage.cast.get_office_member(2)
     rows = {row.group.name: row for row in queries.rows().filter(group__name__in=[*SPENT, ASLEEP, *IDEAS])}
     spending = [(rows[name], *bought) for name, bought in SPENT.items() if name in rows]
     yield (now := midnight(day_of(stage.today, 120)) + TEN)
@@ -114,7 +114,7 @@ def _year(stage: Stage) -> Play:
             associations.post(number=row.number, year=local_day(now).year, by=office, now=now)
     for name in IDEAS.keys() & rows.keys():
         if queries.members(rows[name]).count() >= filing.USUAL[filing.FILED].members:
-            associations.apply(number=rows[name].number, by=stage.cast.worker("HB", 0), now=now)
+            associations.apply(number=rows[name].number, by=stage.cast.get_worker("HB", 0), now=now)
     stage.done += len(spending) + 3
 
 
@@ -124,7 +124,7 @@ def _practice(stage: Stage) -> Play:
         return
     first = stage.today - timedelta(days=(stage.today.weekday() - 2) % 7 + 1 + 49)
     mornings = [midnight(first + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
-    worker, chance = stage.cast.worker("GH", 1), random.Random(CHOIR)  # noqa: S311
+    worker, chance = stage.cast.get_worker("GH", 1), random.Random(CHOIR)  # noqa: S311
     yield (now := mornings[0] - timedelta(days=5))
     when = [planning.When(one, one + timedelta(minutes=90), None, "社区活动室", 0) for one in mornings]
     made = planning.announce(
@@ -145,12 +145,12 @@ def _january(stage: Stage) -> Play:
     yield (now := midnight(date(year, 1, 1)) + timedelta(hours=7))
     owing = Association.objects.filter(queries.owing(year - 1)).order_by("pk")
     for number in owing.values_list("thread__number", flat=True):
-        associations.post(number=number, year=year - 1, by=stage.cast.office(2), now=now)
+        associations.post(number=number, year=year - 1, by=stage.cast.get_office_member(2), now=now)
         stage.done += 1
 
 
 def _lessons(stage: Stage) -> Play:
-    writer = stage.cast.office(1)
+    writer = stage.cast.get_office_member(1)
     for raw in sorted(_file()["lesson"], key=lambda one: one["day"]):
         yield (now := midnight(day_of(stage.today, raw["day"])) + TEN)
         course = (
@@ -160,13 +160,13 @@ def _lessons(stage: Stage) -> Play:
         with writing(by=writer, now=now):
             number = lessons.begin(words=words, place=stage.ground.street, by=writer, now=now).number
             lessons.send(number=number, by=writer, now=now)
-            lessons.publish(number=number, by=stage.cast.office(0), now=now)
+            lessons.publish(number=number, by=stage.cast.get_office_member(0), now=now)
         stage.done += 3
 
 
 def _praise(stage: Stage, raw: dict[str, Any]) -> Play:
     code = raw["community"]
-    worker, (speaker, *_others, person) = stage.cast.worker(code, 0), _grown(stage)[code]
+    worker, (speaker, *_others, person) = stage.cast.get_worker(code, 0), _grown(stage)[code]
     yield (now := midnight(day_of(stage.today, raw["day"])) + TEN)
     slip = intake.record(
         words=raw["words"], kind="praise", channel="counter", place=speaker.place,

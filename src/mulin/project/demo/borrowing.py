@@ -55,18 +55,18 @@ class Lending:
             if person.birth_year and 25 < stage.today.year - person.birth_year < 85:
                 self.adults.setdefault(person.place_path.split("/")[1], []).append(person)
 
-    def somebody(self, code: str) -> Person:
+    def pick_adult(self, code: str) -> Person:
         """Pick a random adult of a community, or of another community if that one has none."""
         return self.chance.choice(self.adults.get(code) or self.adults[min(self.adults)])
 
-    def worker(self, station: Station) -> Viewer:
+    def get_station_worker(self, station: Station) -> Viewer:
         """Return a worker of the station's community."""
-        return self.stage.cast.worker(station.place_path.split("/")[1], 0)
+        return self.stage.cast.get_worker(station.place_path.split("/")[1], 0)
 
-    def open(self, now: datetime) -> None:
+    def open_stations(self, now: datetime) -> None:
         """Open the lending stations, adding the villages' reading rooms to the map first."""
         for code, name, hours, _share in self.data["stations"]:
-            by, place = self.stage.cast.worker(code, 0), self.stage.ground.communities[code]
+            by, place = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code]
             if hours:
                 beside = Facility.objects.filter(need="service", place_path=place.path).earliest("pk")
                 said = facilities.Facts(
@@ -79,24 +79,24 @@ class Lending:
                     hours=hours,
                 )
                 facilities.add_facility(said=said, by=by, now=now)
-            group = self._keepers(now) if code == "ZW" else self.stage.cast.groups[f"{code}:committee"]
+            group = self._create_keeper_team(now) if code == "ZW" else self.stage.cast.groups[f"{code}:committee"]
             facility = Facility.objects.get(name=name)
             self.stations[code] = setup.open_station(facility=facility, group=group, by=by, now=now)
 
-    def _keepers(self, now: datetime) -> Group:
+    def _create_keeper_team(self, now: datetime) -> Group:
         """Create the team that runs the 竹湾 reading room, led by a retired resident with a login."""
         place, men = self.stage.ground.communities["ZW"], MEN[1950].split()
         group = found_group(key=KEEPERS, kind="team", name="竹湾书屋管理小组", place=place, by=SYSTEM, now=now)
         retired = [
             one for one in self.adults.get("ZW", []) if one.name[1:] in men and (one.birth_year or 0) < now.year - 62
         ]
-        person = retired[0] if retired else self.somebody("ZW")
+        person = retired[0] if retired else self.pick_adult("ZW")
         appoint(group=group, title="组长", person=person, starts_on=local_day(now), by=SYSTEM, now=now)
         issue_card(person, by=SYSTEM, now=now, pin=KEEPER_PIN)
         resident_login(person, now=now)
         return group
 
-    def books(self) -> list[Line]:
+    def build_book_lines(self) -> list[Line]:
         """Build shuffled catalogue lines for six hundred titles, with two copies of every tenth."""
         names, lines = Names(self.chance), []
         homes = [self.stations[code] for code, _name, _hours, share in self.data["stations"] for _ in range(share)]
@@ -104,7 +104,7 @@ class Lending:
             made = [title.format(subject) for subject in subjects.split() for title in titles.split()]
             for order, title in enumerate(made, 1):
                 author, year = (
-                    names.whole(1960, woman=order % 2 == 0),
+                    names.pick_full_name(1960, woman=order % 2 == 0),
                     self.stage.today.year - self.chance.randint(1, 25),
                 )
                 facts = Facts(title, author=author, publisher="百果书社", year=year, call_number=f"{number}/{order}")
@@ -112,7 +112,7 @@ class Lending:
         self.chance.shuffle(lines)
         return lines
 
-    def things(self) -> Iterator[Line]:
+    def build_equipment_lines(self) -> Iterator[Line]:
         """Yield catalogue lines for the tools, vehicles and rooms."""
         for code, kind, title, about, count in self.data["things"]:
             yield from [Line(Facts(title, kind, about=about), self.stations[code])] * count
@@ -121,7 +121,7 @@ class Lending:
             station = self.stations[room.place_path.split("/")[1]]
             yield Line(Facts(room.name, Kind.ROOM, about=about, facility=room), station)
 
-    def past(self, copies: list[Copy], now: datetime) -> None:
+    def seed_closed_loans(self, copies: list[Copy], now: datetime) -> None:
         """Bulk-create the year's closed loans, without the borrower where retention would have erased it."""
         shares = [*[Kind.BOOK] * 6, Kind.TOOL, Kind.TOOL, Kind.VEHICLE, Kind.ROOM]
         kinds = {kind: [one for one in copies if one.item.kind == kind] for kind in Kind}
@@ -130,7 +130,7 @@ class Lending:
             copy = self.chance.choice(kinds[shares[turn % len(shares)]])
             code = copy.place_path.split("/")[1]
             across = ("GH", "ZT", "XZ", "SL", "YX") if code in villages else villages
-            person = self.somebody(code if self.chance.random() < 0.5 else self.chance.choice(across))
+            person = self.pick_adult(code if self.chance.random() < 0.5 else self.chance.choice(across))
             out = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
             back = out + self.chance.randint(5, 22) * DAY if copy.item.is_book else out + timedelta(hours=5)
             loan = _out(copy, person, out, local_day(back))
@@ -139,27 +139,27 @@ class Lending:
                 loan.starts_at, loan.ends_at = out, end_of(loan.due_on)
                 if turn % 9 == 4:
                     loan.state, loan.why, loan.copy, loan.out_at = Loan.State.MISSED, Loan.Why.TAKEN, None, None
-                    loan.to_path = community_path(self.somebody("LJ").place_path)
+                    loan.to_path = community_path(self.pick_adult("LJ").place_path)
             rows.append(loan)
         Loan.objects.bulk_create(rows)
 
-    def readers(self, books: list[Copy], now: datetime) -> None:
+    def seed_open_loans(self, books: list[Copy], now: datetime) -> None:
         """Seed the current book loans, some overdue, plus one hold and one home delivery request."""
         holder = next((one for (code, _name), one in self.stage.cards.items() if code == "GH"), None)
-        hers = Person.objects.get(uuid=holder.person) if holder else self.somebody("GH")
+        hers = Person.objects.get(uuid=holder.person) if holder else self.pick_adult("GH")
         rows, usual, open_days = [], holding([], Kind.BOOK), OpenDays()
         for turn, copy in enumerate(books[:OUT]):
-            person = hers if turn in (3, 5) else self.somebody(copy.place_path.split("/")[1])
+            person = hers if turn in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
             at = now - (41 - turn if turn % 3 == 1 else 2 + turn // 2) * DAY + timedelta(hours=7)
-            last = usual.last_day(local_day(at))
-            rows.append(_out(copy, person, at, open_days.find_next(copy.station.facility, last) or last))
+            last = usual.compute_last_day(local_day(at))
+            rows.append(_out(copy, person, at, open_days.find_next_open_day(copy.station.facility, last) or last))
         Loan.objects.bulk_create(rows)
         village = next(one for one in books[OUT:] if one.station == self.stations["ZW"])
-        for copy, person, to_door in ((books[0], hers, False), (village, self.somebody("ZW"), True)):
-            by = self.worker(copy.station)
+        for copy, person, to_door in ((books[0], hers, False), (village, self.pick_adult("ZW"), True)):
+            by = self.get_station_worker(copy.station)
             waiting.ask(item=copy.item, person=person, station=copy.station, to_door=to_door, by=by, now=now)
 
-    def wishes(self, now: datetime) -> None:
+    def seed_reservations(self, now: datetime) -> None:
         """Seed two approved reservations between town and village, and two competing for a tricycle."""
         saturday = self.stage.today + (2 + (3 - self.stage.today.weekday()) % 7) * DAY
         choir = Group.objects.filter(kind="association", name__contains="合唱").order_by("pk").first()
@@ -170,24 +170,26 @@ class Lending:
             ("电动三轮车", "XZ", Wish(saturday, saturday), None, "给老人搬一张床", False),
         ):
             item = Item.objects.get(title=title)
-            how: dict[str, Any] = {"by": self.worker(item.station), "now": now}
-            rows = reserving.reserve(item=item, person=self.somebody(code), wish=wish, group=group, words=words, **how)
+            how: dict[str, Any] = {"by": self.get_station_worker(item.station), "now": now}
+            rows = reserving.reserve(
+                item=item, person=self.pick_adult(code), wish=wish, group=group, words=words, **how
+            )
             if agreed:
                 reserving.agree(loan=rows[0], **how)
 
-    def today(self, copies: list[Copy], new: list[Line], now: datetime) -> None:
+    def seed_current_state(self, copies: list[Copy], new: list[Line], now: datetime) -> None:
         """Seed new books, loans, reservations, a book box and skill offers as of the demo's last morning."""
         gone = set(Person.objects.exclude(left_on=None).values_list("pk", flat=True))
         self.adults = {code: [one for one in some if one.pk not in gone] for code, some in self.adults.items()}
         cataloguing.add_many(lines=new, by=SYSTEM, now=now - 3 * DAY)
-        self.past(copies, now)
-        self.readers([one for one in copies if one.item.is_book], now)
-        self.wishes(now)
-        city, how = self.stations["ZT"], {"by": self.worker(self.stations["ZT"]), "now": now}
+        self.seed_closed_loans(copies, now)
+        self.seed_open_loans([one for one in copies if one.item.is_book], now)
+        self.seed_reservations(now)
+        city, how = self.stations["ZT"], {"by": self.get_station_worker(self.stations["ZT"]), "now": now}
         box = boxes.new_box(station=city, target=self.stations["ZW"], fill=boxes.USUAL, **how)  # type: ignore[arg-type]
         boxes.move(box=box, station=city, **how)  # type: ignore[arg-type]
         for code, service, words in self.data["skills"]:
-            person = self.somebody(code)
+            person = self.pick_adult(code)
             called = f"老{person.name[0]}"
             offering.offer(person=person, called=called, service=service, words=words, agreed=True, by=SYSTEM, now=now)
         self.stage.done += OUT + len(self.data["skills"]) + 10
@@ -199,8 +201,8 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
         return
     town = Lending(stage)
     yield (now := midnight(day_of(stage.today, OPENED)) + timedelta(hours=9))
-    town.open(now)
-    books = town.books()
-    _items, copies = cataloguing.add_many(lines=[*books[NEW:], *town.things()], by=SYSTEM, now=now)
+    town.open_stations(now)
+    books = town.build_book_lines()
+    _items, copies = cataloguing.add_many(lines=[*books[NEW:], *town.build_equipment_lines()], by=SYSTEM, now=now)
     yield (now := midnight(stage.today) + timedelta(hours=7))
-    town.today(copies, books[:NEW], now)
+    town.seed_current_state(copies, books[:NEW], now)

@@ -61,4 +61,4 @@ def live(stage: Stage) -> Iterator[datetime]:
         stage.done += 1
     now = _at(stage, 355, 630)
     yield now
-    _published(stage, STREETS, stage.cast.office(0), now)
+    _published(stage, STREETS, stage.cast.get_office_member(0), now)

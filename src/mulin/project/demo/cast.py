@@ -58,28 +58,32 @@ class Cast:
     viewers: dict[str, Viewer] = field(default_factory=dict)
     groups: dict[str, Group] = field(default_factory=dict)
 
-    def worker(self, community: str, turn: int) -> Viewer:
+    def get_worker(self, community: str, turn: int) -> Viewer:
         """Return one of a community's workers, rotating by `turn`."""
         names = [
             name for name in (f"{community.lower()}-worker", f"{community.lower()}-worker2") if name in self.viewers
         ]
         return self.viewers[names[turn % len(names)]]
 
-    def other_than(self, community: str, ref: str) -> Viewer:
+    def get_other_colleague(self, community: str, ref: str) -> Viewer:
         """Return a worker or the secretary of a community whose actor reference is not `ref`."""
-        team = [self.worker(community, 0), self.worker(community, 1), self.viewers[f"{community.lower()}-secretary"]]
+        team = [
+            self.get_worker(community, 0),
+            self.get_worker(community, 1),
+            self.viewers[f"{community.lower()}-secretary"],
+        ]
         return next(viewer for viewer in team if viewer.ref != ref)
 
-    def office(self, turn: int) -> Viewer:
+    def get_office_member(self, turn: int) -> Viewer:
         """Return a member of the sub-district office, rotating by `turn`."""
         return self.viewers[OFFICE_LOGINS[turn % len(OFFICE_LOGINS)]]
 
-    def answering(self, group: Group, turn: int) -> Viewer:
+    def get_unit_responder(self, group: Group, turn: int) -> Viewer:
         """Return the staff member who answers for a group: its own staff, a worker or an office member."""
         if group.kind == Kind.COMMITTEE:
-            return self.worker(group.key.partition(":")[0], turn)
+            return self.get_worker(group.key.partition(":")[0], turn)
         if group.kind == Kind.OFFICE:
-            return self.office(turn)
+            return self.get_office_member(turn)
         return self.viewers[unit_username(group.key)]
 
 

@@ -49,25 +49,25 @@ def _talk(stage: Stage) -> Iterator[datetime]:
     talk = Gathering(stage, XZ, evening(stage, TALK))
     members = neighbours(stage, XZ, 14, "members talk")
     yield (now := talk.begins - timedelta(days=3, hours=1))
-    talk.opened("party_talk", "党员恳谈会：听见了什么，带来说", now, OFFICE)
-    with talk.kept(now):
-        talk.takes_up([number_of(STORY)], "hear", now)
-        talk.hangs("香樟家园党员活动室", "这一个月您在楼里听见了什么，请原样带来。讲不完的，写在纸上。", now)
+    talk.create_meeting("party_talk", "党员恳谈会：听见了什么，带来说", now, OFFICE)
+    with talk.batch_writes(now):
+        talk.add_agenda_items([number_of(STORY)], "hear", now)
+        talk.announce_meeting("香樟家园党员活动室", "这一个月您在楼里听见了什么，请原样带来。讲不完的，写在纸上。", now)
     yield (now := talk.begins - timedelta(minutes=6))
-    seats = talk.sheet([Coming(person=person, capacity="party") for person in members], now)
+    seats = talk.enter_sign_in_sheet([Coming(person=person, capacity="party") for person in members], now)
     yield (now := talk.begins)
-    talk.begins_now(now)
+    talk.open_meeting_session(now)
     yield (now := now + timedelta(minutes=7))
     room.note(number=talk.number, words=SAID, item=1, seat=seats[0], by=talk.by, now=now)
     for seat, (side, gist) in zip(seats[1:], TALKED, strict=False):
         yield (now := now + timedelta(minutes=5))
-        talk.says(seat, side, gist, now)
+        talk.record_speech(seat, side, gist, now)
     yield (now := now + timedelta(minutes=15))
-    with talk.kept(now):
-        talk.settles(1, "这里定不了。连原话一起，明天送到街道。", now)
-        talk.ends(now + timedelta(minutes=1))
+    with talk.batch_writes(now):
+        talk.record_item_outcome(1, "这里定不了。连原话一起，明天送到街道。", now)
+        talk.close_meeting(now + timedelta(minutes=1))
     yield (now := talk.begins + NEXT_MORNING)
-    talk.written_up(now)
+    talk.post_drafted_minutes(now)
     stage.done += 1
 
 
@@ -76,37 +76,39 @@ def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
     by = council.by
     members = neighbours(stage, XZ, MEMBERS, "members council")
     yield (now := council.begins - timedelta(days=5))
-    council.opened("party_council", "党员议事会：五个村的章，能不能进一个门", now, OFFICE)
+    council.create_meeting("party_council", "党员议事会：五个村的章，能不能进一个门", now, OFFICE)
     number = council.number
-    with council.kept(now):
-        council.takes_up([number_of(STORY)], "decide", now)
-        council.lists(members, "party", now)
+    with council.batch_writes(now):
+        council.add_agenda_items([number_of(STORY)], "decide", now)
+        council.add_to_roll(members, "party", now)
         leaders = list(officers(stage.cast.groups[OFFICE], local_day(now)))
         asked = [meetings.invite(number=number, office=office, by=by, now=now) for office in leaders]
-        council.hangs("香樟家园党员活动室", "能定这件事的人都请到了，一个一个写着名字。今晚要有一个结果。", now)
+        council.announce_meeting(
+            "香樟家园党员活动室", "能定这件事的人都请到了，一个一个写着名字。今晚要有一个结果。", now
+        )
     yield (now := council.begins - timedelta(days=1))
-    with council.kept(now):
+    with council.batch_writes(now):
         for row in asked:
             meetings.answer_invitation(number=number, invited=row.uuid, answer="comes", by=by, now=now)
     yield (now := council.begins - timedelta(minutes=8))
     lines = [*(Coming(person=person) for person in members[:CAME]), *(Coming(office=office) for office in leaders)]
-    seats = council.sheet(lines, now)
+    seats = council.enter_sign_in_sheet(lines, now)
     meetings.take_chair(number=number, seat=seats[-1], by=by, now=now)
     yield (now := council.begins)
-    council.begins_now(now)
+    council.open_meeting_session(now)
     yield (now := now + timedelta(minutes=10))
-    with council.kept(now):
+    with council.batch_writes(now):
         motion = room.move(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
         room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
     for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
         yield (now := now + timedelta(minutes=6))
-        council.says(seat, side, gist, now)
+        council.record_speech(seat, side, gist, now)
     yield (now := now + timedelta(minutes=8))
-    with council.kept(now):
+    with council.batch_writes(now):
         room.close_debate(number=number, motion=motion, by=by, now=now)
         room.count(number=number, motion=motion, counts=[Count("hand", 19, 1, 1)], by=by, now=now)
-        council.settles(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
-        council.ends(now + timedelta(minutes=2))
+        council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
+        council.close_meeting(now + timedelta(minutes=2))
     stage.done += 2 * len(leaders) + 5
     yield (now := midnight(day_of(stage.today, POSTED)) + timedelta(hours=10))
     resolved = room.resolve(number=number, motion=motion, by=by, now=now)
@@ -114,7 +116,7 @@ def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
     due = day_of(stage.today, IN_FORCE + DAYS)
     room.set_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=WHAT, due=due, by=by, now=now)
     room.post(number=resolution, where=WALL, by=by, now=now)
-    council.written_up(now)
+    council.post_drafted_minutes(now)
     yield (now := midnight(day_of(stage.today, IN_FORCE)) + timedelta(hours=10))
     room.put_in_force(number=resolution, by=by, now=now)
     yield (now := midnight(day_of(stage.today, APPROVED)) + timedelta(hours=15))

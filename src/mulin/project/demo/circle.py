@@ -40,36 +40,36 @@ class Year:
         """Return all facility events as (day, action) pairs in date order."""
         data = tomllib.loads(DATA.read_text(encoding="utf-8"))
         for code in sorted(self.communities):
-            self._gates(code)
-            self._errands(code, data["errand"])
+            self._schedule_gate_marks(code)
+            self._schedule_errands(code, data["errand"])
         for raw in data["opened"]:
-            self._add(raw["day"], raw["community"], partial(self._open, raw))
+            self._schedule_action(raw["day"], raw["community"], partial(self._open_facility, raw))
         for raw in data["reported"]:
-            self._add(raw["day"], raw["community"], partial(self._report, raw))
+            self._schedule_action(raw["day"], raw["community"], partial(self._report_facility_problem, raw))
             if "looked" in raw:
-                self._add(raw["looked"], raw["community"], partial(self._look, raw))
+                self._schedule_action(raw["looked"], raw["community"], partial(self._check_reported_problem, raw))
         for raw in data["closed"]:
-            self._add(raw["day"], raw["community"], partial(self._close, raw))
+            self._schedule_action(raw["day"], raw["community"], partial(self._close_facility, raw))
         for raw in data["coming"]:
-            office, street = self.stage.cast.office(0), self.stage.ground.street
+            office, street = self.stage.cast.get_office_member(0), self.stage.ground.street
             self.days.append((FIRST_WEEK, partial(_offer, raw, by=office, place=street)))
-        self.days.append((ASKED, self._canteen))
-        self._add(ROOMS_ASKED, ESTATE, self._centre)
+        self.days.append((ASKED, self._seed_canteen_siting))
+        self._schedule_action(ROOMS_ASKED, ESTATE, self._seed_centre_rooms)
         return sorted(self.days, key=lambda planned: planned[0])
 
-    def _add(self, day: int, community: str, act: Act) -> None:
+    def _schedule_action(self, day: int, community: str, act: Act) -> None:
         if community in self.communities:
             self.days.append((day, act))
 
-    def _by(self, raw: dict[str, Any]) -> Any:
-        return self.stage.cast.worker(raw["community"], 0)
+    def _get_worker(self, raw: dict[str, Any]) -> Any:
+        return self.stage.cast.get_worker(raw["community"], 0)
 
-    def _found(self, raw: dict[str, Any]) -> Facility:
+    def _get_facility(self, raw: dict[str, Any]) -> Facility:
         return Facility.objects.get(name=raw["name"])
 
-    def _gates(self, code: str) -> None:
-        by, path = self.stage.cast.worker(code, 0), self.stage.ground.communities[code].path
-        for name, spot in north_gates(self.town.area(code)):
+    def _schedule_gate_marks(self, code: str) -> None:
+        by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
+        for name, spot in north_gates(self.town.get_community_layout(code)):
             gate = partial(
                 marks.mark,
                 kind="gate",
@@ -82,8 +82,8 @@ class Year:
             )
             self.days.append((FIRST_WEEK, gate))
 
-    def _errands(self, code: str, wanted: list[dict[str, Any]]) -> None:
-        by, path = self.stage.cast.worker(code, 0), self.stage.ground.communities[code].path
+    def _schedule_errands(self, code: str, wanted: list[dict[str, Any]]) -> None:
+        by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
 
         def list_them(now: datetime) -> None:
             for station in Facility.objects.filter(need="service", place_path=path):
@@ -94,27 +94,27 @@ class Year:
 
         self.days.append((FIRST_WEEK, list_them))
 
-    def _canteen(self, now: datetime) -> None:
+    def _seed_canteen_siting(self, now: datetime) -> None:
         """Request, compute and publish a siting study for one more canteen for residents over sixty."""
-        office, street = self.stage.cast.office(0), self.stage.ground.street
+        office, street = self.stage.cast.get_office_member(0), self.stage.ground.street
         number = siting.ask(asked=Question("canteen", who="old"), place=street, by=office, now=now).thread.number
         siting.work_out(number=number, now=now)
         siting.show(number=number, by=office, now=now)
 
-    def _centre(self, now: datetime) -> None:
+    def _seed_centre_rooms(self, now: datetime) -> None:
         """Request, compute and publish the new centre's room plan from residents' wishes."""
-        office, estate = self.stage.cast.office(0), self.stage.ground.communities[ESTATE]
+        office, estate = self.stage.cast.get_office_member(0), self.stage.ground.communities[ESTATE]
         wishes = tuple(
             (code, FIRST if code in MOST else WANTED if number % 2 else MAY) for number, code in enumerate(ROOMS)
         )
-        spot = inside_of(self.town.area(ESTATE).outline, 50, 50)
+        spot = inside_of(self.town.get_community_layout(ESTATE).outline, 50, 50)
         asked = Centre(5000, (lon_e7(spot), lat_e7(spot)), wishes, people=9600, source="香樟家园恳谈会上举手数的")
         number = siting.ask_rooms(asked=asked, place=estate, by=office, now=now).thread.number
         siting.work_out(number=number, now=now)
         siting.show(number=number, by=office, now=now)
 
-    def _open(self, raw: dict[str, Any], now: datetime) -> None:
-        spot = inside_of(self.town.area(raw["community"]).outline, *raw["at"])
+    def _open_facility(self, raw: dict[str, Any], now: datetime) -> None:
+        spot = inside_of(self.town.get_community_layout(raw["community"]).outline, *raw["at"])
         facts = Facts(
             need=raw["need"],
             name=raw["name"],
@@ -129,17 +129,17 @@ class Year:
             step_free=raw["step_free"],
             checked_on=local_day(now),
         )
-        facilities.add_facility(said=facts, by=self._by(raw), now=now)
+        facilities.add_facility(said=facts, by=self._get_worker(raw), now=now)
 
-    def _close(self, raw: dict[str, Any], now: datetime) -> None:
-        facilities.close_facility(facility=self._found(raw), by=self._by(raw), now=now)
+    def _close_facility(self, raw: dict[str, Any], now: datetime) -> None:
+        facilities.close_facility(facility=self._get_facility(raw), by=self._get_worker(raw), now=now)
 
-    def _report(self, raw: dict[str, Any], now: datetime) -> None:
+    def _report_facility_problem(self, raw: dict[str, Any], now: datetime) -> None:
         words = raw.get("words", "")
-        reports.report(facility=self._found(raw), what=raw["what"], words=words, by=PASSER_BY, now=now)
+        reports.report(facility=self._get_facility(raw), what=raw["what"], words=words, by=PASSER_BY, now=now)
 
-    def _look(self, raw: dict[str, Any], now: datetime) -> None:
-        reports.looked(facility=self._found(raw), right=raw["right"], by=self._by(raw), now=now)
+    def _check_reported_problem(self, raw: dict[str, Any], now: datetime) -> None:
+        reports.looked(facility=self._get_facility(raw), right=raw["right"], by=self._get_worker(raw), now=now)
 
 
 def _offer(raw: dict[str, Any], now: datetime, **where: Any) -> None:

@@ -40,7 +40,7 @@ def doors() -> dict[str, list[str]]:
 
 def live(stage: Stage, communities: set[str]) -> list[Iterator[datetime]]:
     """Return one timeline for each diary of the given communities."""
-    return [Diary(stage, community).play() for community in WRITERS if community in communities]
+    return [Diary(stage, community).seed_entries() for community in WRITERS if community in communities]
 
 
 class Diary:
@@ -48,31 +48,33 @@ class Diary:
 
     def __init__(self, stage: Stage, community: str) -> None:
         self.stage, self.community = stage, community
-        self.worker: Viewer = stage.cast.worker(community, 0)
+        self.worker: Viewer = stage.cast.get_worker(community, 0)
         self.agenda: list[tuple[datetime, int, Act]] = []
         self.count = 0
 
-    def play(self) -> Iterator[datetime]:
+    def seed_entries(self) -> Iterator[datetime]:
         """Write each diary entry and run its follow-up actions, in time order."""
         for index, raw in enumerate(entries(self.community)):
-            self._plan(self._at(raw, 0), lambda now, raw=raw, index=index: self._write(raw, index, now))  # type: ignore[misc]
+            self._schedule_action(
+                self._get_entry_datetime(raw, 0), lambda now, raw=raw, index=index: self._write_entry(raw, index, now)
+            )  # type: ignore[misc]
         while self.agenda:
             at, _order, act = heapq.heappop(self.agenda)
             yield at
             act(at)
             self.stage.done += 1
 
-    def _plan(self, at: datetime, act: Act) -> None:
+    def _schedule_action(self, at: datetime, act: Act) -> None:
         self.count += 1
         # The counter breaks ties, so the heap never compares two callables.
         heapq.heappush(self.agenda, (at, self.count, act))
 
-    def _at(self, raw: dict[str, Any], days: int) -> datetime:
+    def _get_entry_datetime(self, raw: dict[str, Any], days: int) -> datetime:
         """Return the time of a diary entry, or 17:40 the given number of days later."""
         day = day_of(self.stage.today, raw["day"] + days)
         return datetime.combine(day, time(17, 40) if days else time.fromisoformat(raw["time"]), tzinfo=ZONE)
 
-    def _write(self, raw: dict[str, Any], index: int, now: datetime) -> None:
+    def _write_entry(self, raw: dict[str, Any], index: int, now: datetime) -> None:
         day = now.date()
         due = day + timedelta(days=raw["due"]) if "due" in raw else None
         note = Note(
@@ -86,27 +88,27 @@ class Diary:
             settled=Settled(raw["way"], whom=raw.get("whom", ""), due_on=due) if "way" in raw else None,
         )
         entry = diary.write(note=note, by=self.worker, now=now)
-        person = self._tag(entry, now) if raw.get("tag") else None
+        person = self._tag_oldest_resident(entry, now) if raw.get("tag") else None
         if "done" in raw:
             thing = entry.things.get(way=Way.WATCHED).uuid
-            self._later(raw, raw["done"], lambda then: self._done(entry, thing, then))
+            self._schedule_follow_up(raw, raw["done"], lambda then: self._mark_follow_up_done(entry, thing, then))
         if "looked" in raw:
-            self._later(raw, raw["looked"], lambda then: self._done(entry, None, then))
+            self._schedule_follow_up(raw, raw["looked"], lambda then: self._mark_follow_up_done(entry, None, then))
         for days, text in raw.get("add", ()):
-            self._later(raw, days, lambda then, text=text: self._add(entry, text, then))  # type: ignore[misc]
+            self._schedule_follow_up(raw, days, lambda then, text=text: self._append_to_entry(entry, text, then))  # type: ignore[misc]
         if "voice" in raw:
-            self._draw(raw, index, entry, person, now)
+            self._create_voice_from_entry(raw, index, entry, person, now)
 
-    def _later(self, raw: dict[str, Any], days: int, act: Act) -> None:
-        self._plan(self._at(raw, days), act)
+    def _schedule_follow_up(self, raw: dict[str, Any], days: int, act: Act) -> None:
+        self._schedule_action(self._get_entry_datetime(raw, days), act)
 
-    def _done(self, entry: DiaryEntry, thing: uuid.UUID | None, now: datetime) -> None:
+    def _mark_follow_up_done(self, entry: DiaryEntry, thing: uuid.UUID | None, now: datetime) -> None:
         diary.done(uuid=entry.uuid, thing=thing, by=self.worker, now=now)
 
-    def _add(self, entry: DiaryEntry, text: str, now: datetime) -> None:
+    def _append_to_entry(self, entry: DiaryEntry, text: str, now: datetime) -> None:
         diary.add(uuid=entry.uuid, text=text, by=self.worker, now=now)
 
-    def _tag(self, entry: DiaryEntry, now: datetime) -> Person | None:
+    def _tag_oldest_resident(self, entry: DiaryEntry, now: datetime) -> Person | None:
         """Tag the oldest resident of the entry's door and return that person, if any."""
         people = living_at(entry, self.worker)[1][:1]
         if people:
@@ -114,7 +116,9 @@ class Diary:
             self.stage.done += 1
         return people[0] if people else None
 
-    def _draw(self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime) -> None:
+    def _create_voice_from_entry(
+        self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime
+    ) -> None:
         """Create a voice from a diary entry, and schedule its answer or its matter for the next day."""
         slip = diary.draw(
             uuid=entry.uuid,
@@ -128,11 +132,13 @@ class Diary:
         number = slip.voice.thread.number
         self.stage.done += 1
         if "answer" in raw:
-            self._later(raw, 1, lambda then: intake.answer(number=number, text=raw["answer"], by=self.worker, now=then))
+            self._schedule_follow_up(
+                raw, 1, lambda then: intake.answer(number=number, text=raw["answer"], by=self.worker, now=then)
+            )
         elif "title" in raw:
-            self._later(raw, 1, lambda then: self._open(raw, number, then))
+            self._schedule_follow_up(raw, 1, lambda then: self._open_property_matter(raw, number, then))
 
-    def _open(self, raw: dict[str, Any], number: str, now: datetime) -> None:
+    def _open_property_matter(self, raw: dict[str, Any], number: str, now: datetime) -> None:
         company = self.stage.cast.groups[f"{self.community}:property"]
         matters.open_matter(
             number=number,
@@ -145,9 +151,9 @@ class Diary:
             ask=company,
             key=f"{form_key(number)}:open",
         )
-        by = self.stage.cast.answering(company, 0)
+        by = self.stage.cast.get_unit_responder(company, 0)
 
         def accept(then: datetime) -> None:
             answering.accept(number=number, by=by, now=then, text="收到，先派人去看。")
 
-        self._plan(now + timedelta(minutes=50), accept)
+        self._schedule_action(now + timedelta(minutes=50), accept)

@@ -64,7 +64,7 @@ def _answers(stage: Stage, survey: Survey, turn: int, now: datetime) -> None:
                 adults=chance.choice((1, 2, 2, 2, 3)),
                 values=canon.dumps(values | {"q5": [1 if new else 2], "q6": [1 if landless else 3]}),
                 proxy=door == Door.PHONE,
-                by="" if door == Door.WEB else stage.cast.worker(code, 0).ref,
+                by="" if door == Door.WEB else stage.cast.get_worker(code, 0).ref,
                 at=at,
             )
         )
@@ -74,7 +74,7 @@ def _answers(stage: Stage, survey: Survey, turn: int, now: datetime) -> None:
 
 def asked(stage: Stage) -> Iterator[datetime]:
     """Seed both yearly surveys, unless the demo has too few households."""
-    by = stage.cast.office(0)
+    by = stage.cast.get_office_member(0)
     for turn, day in enumerate(DAYS):
         yield (now := midnight(day_of(stage.today, day)) + timedelta(hours=9))
         if (households := Household.objects.count()) < FEWEST:
@@ -99,7 +99,7 @@ def kept(stage: Stage) -> Iterator[datetime]:
     for one in Place.objects.filter(kind=Kind.COMPOUND).order_by("path"):
         resettled = one.path.split("/")[1] in RESETTLED
         if estate := Estate.RESETTLED if resettled else Estate.OLD if one.name.endswith(OLD) else "":
-            places.rename(place=one, name=one.name, estate=estate, by=stage.cast.office(0), now=now)
+            places.rename(place=one, name=one.name, estate=estate, by=stage.cast.get_office_member(0), now=now)
     month = shifted(first, 1)
     while month <= stage.today:
         yield (now := midnight(month) + timedelta(minutes=30))

@@ -22,7 +22,7 @@ class Brush:
     draw: ImageDraw.ImageDraw
     chance: random.Random
 
-    def box(  # noqa: PLR0917 - the four sides of a box have an order
+    def draw_box(  # noqa: PLR0917 - the four sides of a box have an order
         self, left: float, top: float, right: float, bottom: float, colour: str, radius: float = 0
     ) -> None:
         """Draw a filled rectangle, with rounded corners if a radius is given."""
@@ -31,21 +31,21 @@ class Brush:
         else:
             self.draw.rectangle((left, top, right, bottom), fill=colour)
 
-    def disc(self, x: float, y: float, r: float, colour: str, flat: float = 1.0) -> None:
+    def draw_disc(self, x: float, y: float, r: float, colour: str, flat: float = 1.0) -> None:
         """Draw a filled circle, or an ellipse if `flat` is not 1."""
         self.draw.ellipse((x - r, y - r * flat, x + r, y + r * flat), fill=colour)
 
-    def line(self, points: list[tuple[float, float]], colour: str, width: float) -> None:
+    def draw_line(self, points: list[tuple[float, float]], colour: str, width: float) -> None:
         """Draw a line with round joints and ends."""
         self.draw.line(points, fill=colour, width=round(width), joint="curve")
         for x, y in (points[0], points[-1]):
-            self.disc(x, y, width / 2 - 1, colour)
+            self.draw_disc(x, y, width / 2 - 1, colour)
 
-    def shape(self, points: list[tuple[float, float]], colour: str) -> None:
+    def draw_polygon(self, points: list[tuple[float, float]], colour: str) -> None:
         """Draw a filled polygon."""
         self.draw.polygon(points, fill=colour)
 
-    def glow(self, x: float, y: float, r: float) -> None:
+    def draw_glow(self, x: float, y: float, r: float) -> None:
         """Draw a patch of light that fades towards its edge."""
         layer = Image.new("L", (32, 32))
         pixels = ImageDraw.Draw(layer)

@@ -105,7 +105,7 @@ def _vote(stage: Stage, row: Election, crew: Sequence[Person], how: dict[str, An
     boxes.hand_box(box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **how)
     file = of(row)
     stations = register.Stations(file)
-    served = [stations.of(one.holder or one) for one in register.by_door(file)]
+    served = [stations.find_voter_box(one.holder or one) for one in register.by_door(file)]
     returned = 0
     for order, station in file.boxes.items():
         voting = served.count(station)
@@ -214,5 +214,5 @@ def today(stage: Stage, now: datetime) -> None:
         how["number"] = row.meeting.thread.number
         meetings.post_notice(posted_at=now - timedelta(days=5), where=WALL, **how)
         lines = [meetings.Coming(listed=one.uuid) for one in row.meeting.roll.order_by("capacity", "pk")][:-LATE]
-        Gathering(stage, COMMUNITY, row.starts_at, how["number"]).sheet(lines, now)
+        Gathering(stage, COMMUNITY, row.starts_at, how["number"]).enter_sign_in_sheet(lines, now)
     stage.done += 6

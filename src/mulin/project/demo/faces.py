@@ -44,7 +44,7 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
     for minute, code in enumerate(known):
         now = midnight(day_of(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
         yield now
-        plan, (hue, motif) = town.area(code).plan, FACES[code]
+        plan, (hue, motif) = town.get_community_layout(code).plan, FACES[code]
         secretary, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
         identity.choose(
             place=place, name=plan.name, name_en=plan.name_en, hue=hue, motif=motif, by=secretary, now=now
@@ -53,8 +53,8 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
     for minute, code in enumerate(known):
         now = midnight(day_of(stage.today, SIGNS)) + timedelta(hours=9, minutes=minute)
         yield now
-        place, by = stage.ground.communities[code], stage.cast.worker(code, 0)
-        area = town.area(code)
+        place, by = stage.ground.communities[code], stage.cast.get_worker(code, 0)
+        area = town.get_community_layout(code)
         name, where = ELSEWHERE.get(code, VILLAGE if area.plan.village else CROSSING)
         corner = inside_of(area.outline, *where)
         for kind in ("post", "map") if code == "GH" else ("post",):

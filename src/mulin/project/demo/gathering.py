@@ -62,14 +62,14 @@ class Gathering:
         """The community's secretary, who calls its meetings and keeps their record."""
         return self.stage.cast.viewers[f"{self.community.lower()}-secretary"]
 
-    def _did(self, acts: int = 1) -> None:
+    def _count_actions(self, acts: int = 1) -> None:
         self.stage.done += acts
 
-    def kept(self, now: datetime) -> AbstractContextManager[MeetingTransaction]:
+    def batch_writes(self, now: datetime) -> AbstractContextManager[MeetingTransaction]:
         """Return a context manager that records the enclosed meeting steps in one transaction."""
         return meetings.keeping(self.number, by=self.by, now=now)
 
-    def opened(self, procedure: str, title: str, now: datetime, convenor: str = "") -> None:
+    def create_meeting(self, procedure: str, title: str, now: datetime, convenor: str = "") -> None:
         """Create the meeting, convened by the named group or else by the community's committee."""
         host = self.stage.cast.groups[convenor or f"{self.community}:committee"]
         place = self.stage.ground.communities[self.community]
@@ -77,59 +77,61 @@ class Gathering:
             procedure=procedure, title=title, place=place, convenor=host, by=self.by, now=now
         )
         self.number = meeting.thread.number
-        self._did()
+        self._count_actions()
 
-    def takes_up(self, numbers: Sequence[str], purpose: str, now: datetime) -> None:
+    def add_agenda_items(self, numbers: Sequence[str], purpose: str, now: datetime) -> None:
         """Add the threads with the given numbers to the agenda under their own titles."""
         titles = dict(Thread.objects.filter(number__in=numbers).values_list("number", "title"))
         for about in numbers:
             meetings.add_item(
                 number=self.number, title=titles[about], about=about, purpose=purpose, by=self.by, now=now
             )
-        self._did(len(numbers))
+        self._count_actions(len(numbers))
 
-    def lists(self, people: Iterable[Person], capacity: str, now: datetime, affected: int = 0) -> None:
+    def add_to_roll(self, people: Iterable[Person], capacity: str, now: datetime, affected: int = 0) -> None:
         """Put people on the meeting's roll, marking the first `affected` of them as affected by the topic."""
         lines = [
             Entitled(capacity, person, affected=index < affected, named=index % 6 != 4)  # most agree to be named
             for index, person in enumerate(people)
         ]
         meetings.enlist(number=self.number, lines=lines, by=self.by, now=now)
-        self._did()
+        self._count_actions()
 
-    def asks(self, come: Iterable[str], away: Iterable[str], now: datetime) -> None:
+    def invite_units(self, come: Iterable[str], away: Iterable[str], now: datetime) -> None:
         """Invite units to the meeting, remembering which will attend and which will decline."""
         for key, comes in (*((key, True) for key in come), *((key, False) for key in away)):
             row = meetings.invite(number=self.number, unit=self.stage.cast.groups[key], by=self.by, now=now)
             self.asked.append((row, comes))
-            self._did()
+            self._count_actions()
 
-    def hangs(self, where: str, words: str, now: datetime, shown: str = "", since: datetime | None = None) -> None:
+    def announce_meeting(
+        self, where: str, words: str, now: datetime, shown: str = "", since: datetime | None = None
+    ) -> None:
         """Set the time and room and post the notice, with a photo of it if `shown` gives a caption."""
         meetings.call(number=self.number, starts_at=self.begins, room=where, notice=words, by=self.by, now=now)
         seen = photo(shown, self.number) if shown else None
         meetings.post_notice(number=self.number, posted_at=since or now, where=WALL, photo=seen, by=self.by, now=now)
-        self._did(2)
+        self._count_actions(2)
 
-    def answered(self, now: datetime) -> None:
+    def answer_invitations(self, now: datetime) -> None:
         """Record whether each invited unit sends a representative or declines."""
-        with self.kept(now):
+        with self.batch_writes(now):
             for row, comes in self.asked:
                 answer = "sends" if comes else "declines"
                 meetings.answer_invitation(number=self.number, invited=row.uuid, answer=answer, by=self.by, now=now)
-        self._did(len(self.asked))
+        self._count_actions(len(self.asked))
 
-    def sheet(self, lines: Sequence[Coming], now: datetime) -> list[UUID]:
+    def enter_sign_in_sheet(self, lines: Sequence[Coming], now: datetime) -> list[UUID]:
         """Enter a sign-in sheet and return the seat UUID of each line."""
         seats = []
         for found in meetings.sign_in_sheet(number=self.number, lines=lines, by=self.by, now=now):
             if not isinstance(found, Attendance):
                 raise found
             seats.append(found.uuid)
-        self._did(len(seats))
+        self._count_actions(len(seats))
         return seats
 
-    def come_in(self, people: Sequence[Person], now: datetime, at: datetime | None = None) -> list[UUID]:
+    def sign_in_attendees(self, people: Sequence[Person], now: datetime, at: datetime | None = None) -> list[UUID]:
         """Sign in the people, unit representatives and committee officers; return the people's seats."""
         units = [row.unit for row, comes in self.asked if comes and row.unit]
         offices = list(officers(self.stage.cast.groups[f"{self.community}:committee"], local_day(now)))
@@ -138,20 +140,20 @@ class Gathering:
             *(Coming(unit=unit, name=name_of(unit.key), another=True, at=at) for unit in units),
             *(Coming(office=office, another=True, at=at) for office in offices),
         ]
-        with self.kept(now):
-            seats = self.sheet(lines, now)
+        with self.batch_writes(now):
+            seats = self.enter_sign_in_sheet(lines, now)
             if offices:
                 # The officers are the last lines of the sheet, so the last seat is an officer's.
                 meetings.take_chair(number=self.number, seat=seats[-1], by=self.by, now=now, at=at)
-                self._did()
+                self._count_actions()
         return seats[: len(people)]
 
-    def begins_now(self, now: datetime, at: datetime | None = None) -> None:
+    def open_meeting_session(self, now: datetime, at: datetime | None = None) -> None:
         """Open the meeting's session."""
         meetings.open_session(number=self.number, by=self.by, now=now, at=at)
-        self._did()
+        self._count_actions()
 
-    def says(
+    def record_speech(
         self, seat: UUID, side: str, gist: str, now: datetime, item: int = 1, *, at: datetime | None = None
     ) -> None:
         """Record the gist of one attendee's speech on an agenda item."""
@@ -159,27 +161,27 @@ class Gathering:
         room.speak(
             number=self.number, item=item, seat=seat, side=side, seconds=seconds, gist=gist, by=self.by, now=now, at=at
         )
-        self._did()
+        self._count_actions()
 
-    def settles(self, order: int, became: str, now: datetime, at: datetime | None = None) -> None:
+    def record_item_outcome(self, order: int, became: str, now: datetime, at: datetime | None = None) -> None:
         """Record the outcome of an agenda item."""
         meetings.dispose(number=self.number, order=order, text=became, by=self.by, now=now, at=at)
-        self._did()
+        self._count_actions()
 
-    def ends(self, now: datetime) -> None:
+    def close_meeting(self, now: datetime) -> None:
         meetings.close(number=self.number, by=self.by, now=now)
-        self._did()
+        self._count_actions()
 
-    def written_up(self, now: datetime, signed: Sequence[UUID] = ()) -> None:
+    def post_drafted_minutes(self, now: datetime, signed: Sequence[UUID] = ()) -> None:
         """Post minutes drafted from the meeting's record, and confirm them at once if `signed` has seats."""
-        with self.kept(now) as held:
+        with self.batch_writes(now) as held:
             text = minutes.draft(record(held.meeting, held.lines), now=now)
             meetings.post_minutes(number=self.number, text=text, by=self.by, now=now)
             if signed:
-                self.signed(signed, now)
-        self._did()
+                self.sign_minutes(signed, now)
+        self._count_actions()
 
-    def signed(self, seats: Sequence[UUID], now: datetime) -> None:
+    def sign_minutes(self, seats: Sequence[UUID], now: datetime) -> None:
         """Confirm the minutes with the signatures of up to three attendees, which makes them final."""
         meetings.confirm_minutes(number=self.number, version=1, signed=seats[:3], by=self.by, now=now)
-        self._did()
+        self._count_actions()

@@ -29,8 +29,8 @@ def _divide(stage: Stage, code: str, now: datetime) -> list[Grid]:
             community=community,
             name=f"第{turn + 1}网格",
             places=buildings[turn * len(buildings) // count : (turn + 1) * len(buildings) // count],
-            worker=stage.cast.worker(code, turn).ref,
-            by=stage.cast.office(0),
+            worker=stage.cast.get_worker(code, turn).ref,
+            by=stage.cast.get_office_member(0),
             now=now,
         )
         for turn in range(count)
@@ -44,7 +44,7 @@ def _within(grid: Grid) -> Condition:
 def add_grids_and_lists(stage: Stage, now: datetime) -> None:
     """Divide every community into grids, and seed saved lists and a round of visits in the first."""
     grids = {code: _divide(stage, code, now) for code in stage.ground.communities}[HOME]
-    worker, yesterday = stage.cast.worker(HOME, 0), now - timedelta(days=1)
+    worker, yesterday = stage.cast.get_worker(HOME, 0), now - timedelta(days=1)
     lists = {
         f"{grids[-1].name}独居": (_within(grids[-1]), Condition("mark", ("alone",))),
         "久未走访的高龄老人": (VERY_OLD, Condition("last_visit", ("over-90",))),

@@ -58,7 +58,7 @@ def live(stage: Stage, communities: set[str]) -> Iterator[Iterator[datetime]]:
         if code in communities:
             most = len(known[code]) // MOST
             wanted = {"party": min(party[turn], most), "volunteer": min(volunteers[turn], most)}
-            yield Helping(stage, code, turn, known[code], wanted).play()
+            yield Helping(stage, code, turn, known[code], wanted).run_scheduled_actions()
     yield by_the_office(stage)
 
 
@@ -94,34 +94,36 @@ def answers(desk: Rounds, pairs: Sequence[Pair], now: datetime) -> None:
 
 def by_the_office(stage: Stage) -> Iterator[datetime]:
     """Return the office's timeline: arranging party members' visits and entering the last agreements."""
-    office = Rounds(stage, stage.ground.street.path, stage.cast.office(0))
+    office = Rounds(stage, stage.ground.street.path, stage.cast.get_office_member(0))
     for day in range(FIRST_ROUND + RHYTHM, LAST_ROUND, RHYTHM):
-        office.at(day, time(9), partial(office.agree, OF_THE_PARTY))
+        office.schedule_on_day(day, time(9), partial(office.arrange_visit_round, OF_THE_PARTY))
     asked = Pair.objects.filter(state=Pair.State.PROPOSED).only("uuid")
-    office.at(YEAR - 1, time(16), lambda now: answers(office, list(asked), now))
-    return office.play()
+    office.schedule_on_day(YEAR - 1, time(16), lambda now: answers(office, list(asked), now))
+    return office.run_scheduled_actions()
 
 
 class Helping(Rounds):
     """The seeder of one community's helpers, people in need and pairs."""
 
     def __init__(self, stage: Stage, community: str, turn: int, people: list[Person], wanted: dict[str, int]) -> None:
-        super().__init__(stage, stage.ground.communities[community].path, stage.cast.worker(community, 0))
+        super().__init__(stage, stage.ground.communities[community].path, stage.cast.get_worker(community, 0))
         self.community, self.wanted = community, wanted
-        self.colleague = stage.cast.other_than(community, self.worker.ref)
+        self.colleague = stage.cast.get_other_colleague(community, self.worker.ref)
         self.free = self.chance.sample(people, len(people))
-        self.at(NAMED, time(9, turn), self._name)
-        self.at(ASKED + turn, time(10), self._ask_contact)
+        self.schedule_on_day(NAMED, time(9, turn), self._appoint_contacts)
+        self.schedule_on_day(ASKED + turn, time(10), self._seed_contact_request)
         if community in FIRST:
-            self.at(BEGUN, time(14, turn), partial(self._gather, ["party"]))
-            self.at(JOINED, time(14, turn), partial(self._gather, ["volunteer"]))
-            self.at(LAST_ROUND, time(9, turn), partial(self.agree, OF_THE_PARTY, last=True))
+            self.schedule_on_day(BEGUN, time(14, turn), partial(self._enrol_participants, ["party"]))
+            self.schedule_on_day(JOINED, time(14, turn), partial(self._enrol_participants, ["volunteer"]))
+            self.schedule_on_day(LAST_ROUND, time(9, turn), partial(self.arrange_visit_round, OF_THE_PARTY, last=True))
         else:
-            self.at(EVERYWHERE + turn % 2, time(14, turn), partial(self._gather, ["party", "volunteer"]))
+            self.schedule_on_day(
+                EVERYWHERE + turn % 2, time(14, turn), partial(self._enrol_participants, ["party", "volunteer"])
+            )
         if community == FIRST[0]:
-            self.at(last_may(stage.today), time(8), self._leave)
+            self.schedule_on_day(last_may(stage.today), time(8), self._seed_helper_leaving)
 
-    def _name(self, now: datetime) -> None:
+    def _appoint_contacts(self, now: datetime) -> None:
         """Name the community's worker and grid contacts; some grid workers get no photo."""
         place = self.stage.ground.communities[self.community]
         names = WORKERS[self.community]
@@ -140,61 +142,63 @@ class Helping(Rounds):
             )
             self.stage.done += 1
 
-    def _ask_contact(self, now: datetime) -> None:
+    def _seed_contact_request(self, now: datetime) -> None:
         """Seed a resident's request for a call, answered after five hours or, in slow communities, three days."""
-        person = next((row for row in self.free if self._age(row) > RETIRED), None)
+        person = next((row for row in self.free if self._compute_age(row) > RETIRED), None)
         if person is None:  # a small town, where everybody old has a helper
             return
         contact = near_queries.nearest(person.place_path)[person.pk % 2]
         asked = near.ask(contact=contact, person=person, by=self.worker, now=now)
         wait = timedelta(days=3) if self.community in SLOW else timedelta(hours=5)
         self.stage.done += 2
-        self.later(now + wait, lambda then: near.answered(asked=asked, by=self.worker, now=then))
+        self.schedule_at(now + wait, lambda then: near.answered(asked=asked, by=self.worker, now=then))
 
-    def _age(self, person: Person) -> int:
+    def _compute_age(self, person: Person) -> int:
         return self.stage.today.year - (person.birth_year or self.stage.today.year)
 
-    def _take(self, wanted: int, *wishes: Callable[[int], bool]) -> list[Person]:
+    def _take_people_by_age(self, wanted: int, *wishes: Callable[[int], bool]) -> list[Person]:
         """Take up to `wanted` unassigned people, trying the age conditions in order."""
         found: dict[int, Person] = {}
         for wish in wishes:
-            willing = [row for row in self.free if row.pk not in found and wish(self._age(row))]
+            willing = [row for row in self.free if row.pk not in found and wish(self._compute_age(row))]
             found |= {row.pk: row for row in willing[: wanted - len(found)]}
         self.free = [row for row in self.free if row.pk not in found]
         return list(found.values())
 
-    def _choose(self, kind: str) -> tuple[list[Person], list[Person]]:
+    def _choose_helpers_and_recipients(self, kind: str) -> tuple[list[Person], list[Person]]:
         """Return the people who will help and the people who will be helped."""
         spare = kind == "party" and self.community == FIRST[0]  # one more than there are old people: she leaves in May
         cards = {viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community}
         self.free.sort(key=lambda row: str(row.uuid) not in cards)  # who holds a card sees it on her own page
-        helpers = self._take(self.wanted[kind] + spare, lambda age: age in ABLE)
+        helpers = self._take_people_by_age(self.wanted[kind] + spare, lambda age: age in ABLE)
         wanted = len(helpers) - spare
         if kind == "party":
-            homes = self._take(wanted, lambda age: age >= OLD, lambda age: age >= RETIRED)
+            homes = self._take_people_by_age(wanted, lambda age: age >= OLD, lambda age: age >= RETIRED)
             both = [row for row in helpers if str(row.uuid) in cards]  # gives and gets, and sees both on her own page
             homes[: len(both)] = both
         else:
-            homes = self._take(wanted, lambda age: age >= RETIRED, lambda age: age >= ABLE.stop, lambda age: age > 16)
+            homes = self._take_people_by_age(
+                wanted, lambda age: age >= RETIRED, lambda age: age >= ABLE.stop, lambda age: age > 16
+            )
         return helpers, homes
 
-    def _gather(self, kinds: Sequence[str], now: datetime) -> None:
+    def _enrol_participants(self, kinds: Sequence[str], now: datetime) -> None:
         """Enrol the helpers, assess the people in need, and schedule a pairing run."""
         today = local_day(now)
         offers: list[tuple[Person, Offer]] = []
         needed: list[tuple[Person, Needed]] = []
         for kind in kinds:
-            helpers, homes = self._choose(kind)
-            offers += [(person, self._offer(kind, today)) for person in helpers]
-            needed += [(person, self._needs(person, today)) for person in homes]
+            helpers, homes = self._choose_helpers_and_recipients(kind)
+            offers += [(person, self._build_helper_offer(kind, today)) for person in helpers]
+            needed += [(person, self._build_needs_assessment(person, today)) for person in homes]
         rows = needing.enlist_many(listed=offers, by=self.worker, now=now)
         if "volunteer" not in kinds:
-            self._branch(rows, now)
+            self._create_party_branch(rows, now)
         needing.assess_many(listed=needed, wording=WORDING, by=self.worker, now=now)
         self.stage.done += 2
-        self.later(now + timedelta(hours=1), self._propose)
+        self.schedule_at(now + timedelta(hours=1), self._propose_pairs)
 
-    def _offer(self, kind: str, today: date) -> Offer:
+    def _build_helper_offer(self, kind: str, today: date) -> Offer:
         return Offer(
             kind,
             today + timedelta(days=366),
@@ -203,7 +207,7 @@ class Helping(Rounds):
             slots=self.chance.choice([(), (), ("week-pm", "weekend"), ("evening", "weekend", "week-am")]),
         )
 
-    def _branch(self, rows: Sequence[Helper], now: datetime) -> None:
+    def _create_party_branch(self, rows: Sequence[Helper], now: datetime) -> None:
         """Create the community's party branch with the given helpers as members."""
         place = self.stage.ground.communities[self.community]
         name, english = f"{place.name}党支部", f"{place.name_en} Party Branch"
@@ -220,44 +224,44 @@ class Helping(Rounds):
             join(group=branch, person=row.person, by=SYSTEM, now=now)
         self.stage.done += 1 + len(rows)
 
-    def _propose(self, now: datetime) -> None:
+    def _propose_pairs(self, now: datetime) -> None:
         """Propose the best pairs among everybody enrolled, and schedule the review."""
-        self._look_through(pairing.propose(path=self.path, by=self.worker, now=now), now)
+        self._schedule_run_review(pairing.propose(path=self.path, by=self.worker, now=now), now)
 
-    def _needs(self, person: Person, today: date) -> Needed:
+    def _build_needs_assessment(self, person: Person, today: date) -> Needed:
         """Build random needs: company and daily help for older people, lessons and paperwork for others."""
-        chance, old = self.chance, self._age(person) >= RETIRED
+        chance, old = self.chance, self._compute_age(person) >= RETIRED
         usual = ["company", "errands", "clinic", "phone", "cleaning", "washing"] if old else ["lessons", "papers"]
         return Needed(
             needs=chance.sample(usual, 2),
-            risk=chance.choice([2, 2, 3, 3, 4] if self._age(person) >= OLD else [1, 1, 2]),
+            risk=chance.choice([2, 2, 3, 3, 4] if self._compute_age(person) >= OLD else [1, 1, 2]),
             every=30,
             expires_on=today + timedelta(days=chance.randint(350, 366)),
             tips=chance.sample(list(TIPS), chance.randint(0, 2)) if old else (),
             slots=chance.choice([(), (), (), tuple(SLOTS)[:2]]),
         )
 
-    def _look_through(self, run: Run, now: datetime) -> None:
+    def _schedule_run_review(self, run: Run, now: datetime) -> None:
         """Schedule a colleague's review of a pairing run before anybody is asked."""
-        self.later(now + timedelta(minutes=20), partial(self._adopt, run))
+        self.schedule_at(now + timedelta(minutes=20), partial(self._adopt_pairing_run, run))
 
-    def _adopt(self, run: Run, now: datetime) -> None:
+    def _adopt_pairing_run(self, run: Run, now: datetime) -> None:
         """Adopt a pairing run, and schedule the answers of all or the first batch of pairs three days later."""
         made = pairing.adopt(run=run, by=self.colleague, now=now)
         self.stage.done += 2
         all_at_once = self.community == FIRST[0] or local_day(now) < day_of(self.stage.today, JOINED)
         stack = len(made) if all_at_once else -(-len(made) // URGENT)
-        self.later(now + timedelta(days=ANSWERED), partial(self._first_answers, run, made[:stack]))
+        self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_pairs, run, made[:stack]))
 
-    def _first_answers(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
+    def _start_pairs(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
         """Record the pairs' agreement and schedule their first visits."""
         answers(self, made, now)
         if self.community in FIRST:
-            self._faces(run, now)
-            self.later(now + timedelta(hours=1), self.follow_up)  # some took the place of others
-        self.later(now + timedelta(days=AGREED), partial(self.agree, Q(run=run)))
+            self._add_helper_photos(run, now)
+            self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)  # some took the place of others
+        self.schedule_at(now + timedelta(days=AGREED), partial(self.arrange_visit_round, Q(run=run)))
 
-    def _faces(self, run: Run, now: datetime) -> None:
+    def _add_helper_photos(self, run: Run, now: datetime) -> None:
         """Add photos of some party helpers, who agree to show them to the people they visit."""
         cards = {viewer.person for viewer in self.stage.cards.values()}
         pairs = run.pairs.filter(OF_THE_PARTY, helper__photo=None).select_related("person", "helper__person")
@@ -266,13 +270,13 @@ class Helping(Rounds):
                 faces.show(row=pair.helper, photo=face(pair.helper.person.name), agreed=True, by=self.worker, now=now)
                 self.stage.done += 1
 
-    def _leave(self, now: datetime) -> None:
+    def _seed_helper_leaving(self, now: datetime) -> None:
         """Make one active helper leave, and schedule the review of the proposed replacement."""
         own = {viewer.person for viewer in self.stage.cards.values()}
         busy = Helper.objects.filter(pairs__state=Pair.State.ACTIVE, person__place_path__startswith=self.path)
         helper = next(row for row in busy.select_related("person").order_by("pk") if str(row.person.uuid) not in own)
         run = leaving.leave(helper=helper, by=self.worker, now=now)
         self.stage.done += 1
-        self.later(now + timedelta(hours=1), self.follow_up)
+        self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)
         if run is not None:
-            self._look_through(run, now)
+            self._schedule_run_review(run, now)

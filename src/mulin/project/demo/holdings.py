@@ -202,7 +202,7 @@ def without_a_resolution(stage: Stage) -> Play:
     yield (now := _at(stage, 6))
     books, how, today = _books(stage, "LJ"), _acting(stage, "LJ", now), local_day(now)
     rule: dict[str, Any] = {"small_fen": 5000_00, "source": "演示用的数字，不是哪个省的规定"}
-    bookkeeping.set_rule(starts_on=today, by=stage.cast.office(0), now=now, **rule)
+    bookkeeping.set_rule(starts_on=today, by=stage.cast.get_office_member(0), now=now, **rule)
     signed: dict[str, Any] = {
         "signed_on": today,
         "starts_on": stage.today + timedelta(days=40),
@@ -223,19 +223,21 @@ def without_a_resolution(stage: Stage) -> Play:
 def _talk(stage: Stage, old: Contract) -> Iterator[datetime]:
     talk, people = Gathering(stage, "HT", _at(stage, 104, 19)), neighbours(stage, "HT", 5, "factory")
     yield (now := _at(stage, 110))
-    talk.opened("talk", "老厂房该租多少钱", now)
-    with talk.kept(now):
-        talk.takes_up([old.thread.number], "hear", now)
-        talk.hangs("村文化礼堂", "老厂房的合同快到期了。租金是附近的四分之一，请大家来说说。", now)
+    talk.create_meeting("talk", "老厂房该租多少钱", now)
+    with talk.batch_writes(now):
+        talk.add_agenda_items([old.thread.number], "hear", now)
+        talk.announce_meeting("村文化礼堂", "老厂房的合同快到期了。租金是附近的四分之一，请大家来说说。", now)
     yield (now := talk.begins)
-    with talk.kept(now):
-        seats = talk.come_in(people, now)
-        talk.begins_now(now)
-        talk.says(seats[0], "against", "隔壁村一样的厂房一平方米一百多，我们才二十五。不能再照老价钱签二十年。", now)
-        talk.settles(1, "照附近的价钱重新谈，最多签五年，交成员代表大会表决。", now)
-    talk.ends(now + timedelta(hours=1))
+    with talk.batch_writes(now):
+        seats = talk.sign_in_attendees(people, now)
+        talk.open_meeting_session(now)
+        talk.record_speech(
+            seats[0], "against", "隔壁村一样的厂房一平方米一百多，我们才二十五。不能再照老价钱签二十年。", now
+        )
+        talk.record_item_outcome(1, "照附近的价钱重新谈，最多签五年，交成员代表大会表决。", now)
+    talk.close_meeting(now + timedelta(hours=1))
     yield (now := now + timedelta(hours=15))
-    talk.written_up(now)
+    talk.post_drafted_minutes(now)
 
 
 def _resolve(sitting: Gathering, item: int, text: str, seats: list[Any], now: datetime) -> str:
@@ -244,7 +246,7 @@ def _resolve(sitting: Gathering, item: int, text: str, seats: list[Any], now: da
     room.second(motion=motion, seat=seats[1], **how)
     room.close_debate(motion=motion, **how)
     room.count(motion=motion, counts=[Count("hand", len(seats) - 1, 1, 0)], **how)
-    sitting.settles(item, f"通过：{text}", now)
+    sitting.record_item_outcome(item, f"通过：{text}", now)
     return room.resolve(motion=motion, **how).thread.number
 
 
@@ -271,23 +273,23 @@ def better_price(stage: Stage) -> Play:
     deciding.propose(row=new, procedure="member_assembly", **how)
     number = deciding.propose(row=plan, procedure="member_assembly", **how).thread.number
     sitting = Gathering(stage, "HT", _at(stage, 70, 19), number)
-    with sitting.kept(now):
+    with sitting.batch_writes(now):
         meetings.call(number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **how)
-        sitting.lists(delegates, "representative", now)
+        sitting.add_to_roll(delegates, "representative", now)
         meetings.post_notice(number=number, posted_at=now, where=WALL, **how)
     yield (now := sitting.begins)
-    with sitting.kept(now):
-        seats = sitting.come_in(delegates[:17], now)
-        sitting.begins_now(now)
-        sitting.settles(1, "不照老合同续签，见下一个议题。", now)
+    with sitting.batch_writes(now):
+        seats = sitting.sign_in_attendees(delegates[:17], now)
+        sitting.open_meeting_session(now)
+        sitting.record_item_outcome(1, "不照老合同续签，见下一个议题。", now)
         resolved = {
             _resolve(sitting, 2, motions.word_motion(new), seats, now): "签老厂房的新合同",
             _resolve(sitting, 3, motions.word_motion(plan), seats, now): "把收益发给成员",
         }
     yield (now := now + timedelta(hours=1))
-    sitting.ends(now)
+    sitting.close_meeting(now)
     yield (now := _at(stage, 69))
-    sitting.written_up(now)
+    sitting.post_drafted_minutes(now)
     how = _acting(stage, "HT", now)
     for one, what in resolved.items():
         room.set_duty(number=one, owner=stage.cast.groups["HT:committee"], what=what, due=starts_on, **how)

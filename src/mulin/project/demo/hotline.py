@@ -74,7 +74,7 @@ def _play(stage: Stage, index: int, call: Call) -> Iterator[datetime]:
     day = stage.today - timedelta(days=call.ago)
     now = midnight(day) + timedelta(hours=10, minutes=12 + 7 * index)
     yield now
-    worker, unit = stage.cast.worker(COMMUNITY, 0), stage.cast.groups[UNIT]
+    worker, unit = stage.cast.get_worker(COMMUNITY, 0), stage.cast.groups[UNIT]
     due = end_of(day + timedelta(days=call.days))
     number = tickets.record_ticket(
         ticket=tickets.Ticket(f"DH{day:%y%m%d}{417 + 38 * index:05}", due, now - HOUR, call.confidential),
@@ -93,7 +93,7 @@ def _play(stage: Stage, index: int, call: Call) -> Iterator[datetime]:
     wording = {"title": call.title, "description": f"{call.title}，由热线交办。", "where": call.where}
     matters.open_matter(number=number, category="shared", klass="ordinary", ask=unit, by=worker, now=now, **wording)  # type: ignore[arg-type]
     yield (now := now + 4 * HOUR)
-    by, promised = stage.cast.answering(unit, 0), day + timedelta(days=2 if call.result else call.days + 4)
+    by, promised = stage.cast.get_unit_responder(unit, 0), day + timedelta(days=2 if call.result else call.days + 4)
     answering.accept(number=number, by=by, now=now)
     matter = answering.promise(number=number, what=call.promise, due=promised, by=by, now=now)
     stage.done += 3

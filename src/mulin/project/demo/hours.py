@@ -45,12 +45,12 @@ class Neighbours:
         ]
         self.helpers = able[turn :: len(able) // 3][:3]
 
-    def worker(self, turn: int) -> Viewer:
+    def get_staff_member(self, turn: int) -> Viewer:
         """Return one of the community's staff by index: its workers first, then its secretary."""
         names = (f"{self.community.lower()}-{what}" for what in ("worker", "worker2", "secretary"))
         return self.stage.cast.viewers[[name for name in names if name in self.stage.cast.viewers][turn]]
 
-    def plan(
+    def plan_help(
         self, helper: Person, served: Person, kind: str, begun: datetime, now: datetime, *, from_card: bool = False
     ) -> Help:
         """Arrange ninety minutes of help, moving them earlier in the day if the helper is already booked."""
@@ -58,19 +58,19 @@ class Neighbours:
         for start in (begun, begun - LONG, begun - 2 * LONG, begun - 3 * LONG):
             said = Plan(kind, helper, served, start, start + LONG, from_card)
             with suppress(Refusal):
-                return helping.plan(said=said, place_path=served.place_path, by=self.worker(0), now=now)
+                return helping.plan(said=said, place_path=served.place_path, by=self.get_staff_member(0), now=now)
         raise RuntimeError(f"{helper.name} has no hour left on {begun:%d %B}")
 
-    def give(self, row: Help, now: datetime) -> Help:
+    def record_help_given(self, row: Help, now: datetime) -> Help:
         """Record planned help as given, with a signed receipt."""
         self.stage.done += 1
         began, ended = row.planned_from or now, row.planned_until or now
-        return helping.given(row=row, began=began, ended=ended, signed=True, by=self.worker(0), now=now)
+        return helping.given(row=row, began=began, ended=ended, signed=True, by=self.get_staff_member(0), now=now)
 
-    def approve(self, row: Help, now: datetime) -> Help:
+    def approve_help(self, row: Help, now: datetime) -> Help:
         """Approve claimed hours as a second worker."""
         self.stage.done += 1
-        return claims.approve(row=row, by=self.worker(1), now=now)
+        return claims.approve(row=row, by=self.get_staff_member(1), now=now)
 
     def live(self) -> Play:
         """Seed help about every two months, from planning to credit, leaving the last claims unapproved."""
@@ -79,88 +79,88 @@ class Neighbours:
             begun = midnight(day_of(self.stage.today, day)) + 14 * HOUR
             helper, kind = self.helpers[turn % len(self.helpers)], KINDS[turn % len(KINDS)]
             yield begun - 28 * HOUR
-            row = self.plan(helper, self.served, kind, begun, begun - 28 * HOUR)
+            row = self.plan_help(helper, self.served, kind, begun, begun - 28 * HOUR)
             yield begun + 3 * HOUR
-            row = self.give(row, begun + 3 * HOUR)
+            row = self.record_help_given(row, begun + 3 * HOUR)
             if self.turn or day > YEAR - EVERY:
                 continue  # left to the office, or still to be approved this morning
             yield begun + 20 * HOUR
-            row = self.approve(row, begun + 20 * HOUR)
+            row = self.approve_help(row, begun + 20 * HOUR)
             if row.state == Help.State.HELD:  # the two help each other
                 yield begun + 21 * HOUR
-                claims.look_again(row=row, right=True, by=self.worker(2), now=begun + 21 * HOUR)
+                claims.look_again(row=row, right=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
 
     def back(self) -> Play:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
         for day, looked in ((220, True), (YEAR - 4, False)):
             begun = midnight(day_of(self.stage.today, day)) + 9 * HOUR
             yield begun - 20 * HOUR
-            row = self.plan(self.served, self.helpers[0], "company", begun, begun - 20 * HOUR)
+            row = self.plan_help(self.served, self.helpers[0], "company", begun, begun - 20 * HOUR)
             yield begun + 4 * HOUR
-            row = self.give(row, begun + 4 * HOUR)
+            row = self.record_help_given(row, begun + 4 * HOUR)
             yield begun + 25 * HOUR
-            row = self.approve(row, begun + 25 * HOUR)
+            row = self.approve_help(row, begun + 25 * HOUR)
             if looked and row.state == Help.State.HELD:
                 yield begun + 26 * HOUR
-                claims.look_again(row=row, right=True, by=self.worker(2), now=begun + 26 * HOUR)
+                claims.look_again(row=row, right=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
 
-    def forged(self) -> Play:
+    def seed_forged_claim(self) -> Play:
         """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
         day = FIRST + (FORGED - FIRST) // EVERY * EVERY
         begun = midnight(day_of(self.stage.today, day)) + 14 * HOUR
         helper = self.helpers[(day - FIRST) // EVERY % len(self.helpers)]
         other = next(person for person in self.helpers if person.pk != helper.pk)
         yield begun - 7 * HOUR
-        row = self.plan(helper, other, "visit", begun + LONG, begun - 7 * HOUR)
+        row = self.plan_help(helper, other, "visit", begun + LONG, begun - 7 * HOUR)
         yield begun + 21 * HOUR
         true = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=begun).latest("planned_from")
         hours = [at for one in (true, row) for at in (one.planned_from, one.planned_until) if at]
         row = helping.given(
-            row=row, began=min(hours), ended=max(hours), signed=True, by=self.worker(0), now=begun + 21 * HOUR
+            row=row, began=min(hours), ended=max(hours), signed=True, by=self.get_staff_member(0), now=begun + 21 * HOUR
         )
         with suppress(Refusal):
-            self.approve(row, begun + 21 * HOUR)
+            self.approve_help(row, begun + 21 * HOUR)
             # Reached only if the forged claim was accepted, which must stop the demo build.
             raise RuntimeError("hours were made up and credited")
         yield begun + 22 * HOUR
         why = "那个时候他在别家帮忙，有签过名的条子。"
-        claims.refuse(row=row, why=why, by=self.worker(2), now=begun + 22 * HOUR)
+        claims.refuse(row=row, why=why, by=self.get_staff_member(2), now=begun + 22 * HOUR)
 
-    def apply(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
+    def apply_for_hour(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
         """Apply at the counter for one hour on a resident's behalf."""
         self.stage.done += 1
         return applying.apply(
-            person=person, kind=kind, minutes=60, words=words, service=service, by=self.worker(0), now=now
+            person=person, kind=kind, minutes=60, words=words, service=service, by=self.get_staff_member(0), now=now
         )
 
-    def using(self) -> Play:
+    def seed_hour_spending(self) -> Play:
         """Seed a donation, a grant from the pool, help paid from saved hours, and a pending redemption."""
         now = midnight(day_of(self.stage.today, YEAR - 60)) + 10 * HOUR
         yield now
         holder = Holder.objects.select_related("person").get(person=self.helpers[0])
         key = f"demo-{self.community}"
-        moving.donate(holder=holder, minutes=90, by=self.worker(0), now=now, key=key)
+        moving.donate(holder=holder, minutes=90, by=self.get_staff_member(0), now=now, key=key)
         now += 48 * HOUR
         yield now
-        row = self.apply(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
-        applying.agree(row=row, by=self.worker(1), now=now + HOUR)
+        row = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
+        applying.agree(row=row, by=self.get_staff_member(1), now=now + HOUR)
         begun = midnight(day_of(self.stage.today, YEAR - 30)) + 9 * HOUR
         yield begun - 20 * HOUR
-        paid = self.plan(self.helpers[1], self.served, "errands", begun, begun - 20 * HOUR, from_card=True)
+        paid = self.plan_help(self.helpers[1], self.served, "errands", begun, begun - 20 * HOUR, from_card=True)
         yield begun + 2 * HOUR
-        paid = self.give(paid, begun + 2 * HOUR)
+        paid = self.record_help_given(paid, begun + 2 * HOUR)
         yield begun + 25 * HOUR
-        self.approve(paid, begun + 25 * HOUR)
+        self.approve_help(paid, begun + 25 * HOUR)
         now = midnight(self.stage.today) - 7 * HOUR
         yield now
-        self.apply(self.helpers[0], "redeem", "想请社区安排一次理发。", now, "hair")
+        self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, "hair")
         self.stage.done += 2
 
-    def asking(self) -> Play:
+    def seed_request_and_offer(self) -> Play:
         """Seed one request for help and one offer of help, both made yesterday."""
         now = midnight(self.stage.today) - 8 * HOUR
         yield now
-        by = self.worker(0)
+        by = self.get_staff_member(0)
         words = "星期四上午要去社区医院，想请人陪一下。"
         helping.ask(person=self.served, service="clinic", words=words, offers=False, by=by, now=now)
         words = "周末有空，水龙头、灯泡都会修。"
@@ -173,7 +173,7 @@ def team(stage: Stage, some: Neighbours, members: list[Person]) -> Play:
     now = midnight(day_of(stage.today, FIRST - 20)) + 10 * HOUR
     yield now
     place = stage.ground.communities[some.community]
-    by, name = stage.cast.office(0), f"{place.name.removesuffix('社区')}义工队"
+    by, name = stage.cast.get_office_member(0), f"{place.name.removesuffix('社区')}义工队"
     english = f"{place.name_en} volunteers" if place.name_en else ""
     key = f"{some.community}:team"
     row = groups.found_group(key=key, kind="team", name=name, name_en=english, place=place, by=by, now=now)
@@ -187,7 +187,7 @@ def piles(stage: Stage) -> Play:
 
     Two plans for the same afternoon are not a forgery, but only one of them is credited.
     """
-    by = stage.cast.office(1)
+    by = stage.cast.get_office_member(1)
     for day in APPROVED:
         now = midnight(day_of(stage.today, day)) + 16 * HOUR
         yield now
@@ -204,11 +204,11 @@ def across(one: Neighbours, other: Neighbours) -> Play:
     for day in (YEAR - 100, YEAR - 40):
         begun = midnight(day_of(one.stage.today, day)) + 18 * HOUR
         yield begun - 20 * HOUR
-        row = other.plan(one.helpers[2], other.served, "repairs", begun, begun - 20 * HOUR)
+        row = other.plan_help(one.helpers[2], other.served, "repairs", begun, begun - 20 * HOUR)
         yield begun + 15 * HOUR
-        row = other.give(row, begun + 15 * HOUR)
+        row = other.record_help_given(row, begun + 15 * HOUR)
         yield begun + 16 * HOUR
-        other.approve(row, begun + 16 * HOUR)
+        other.approve_help(row, begun + 16 * HOUR)
 
 
 def settle(stage: Stage) -> Play:
@@ -217,11 +217,11 @@ def settle(stage: Stage) -> Play:
     yield now
     if not any(one.open for one in between.standing()):
         return  # a street of one community
-    row = clearing.draw_up(by=stage.cast.office(0), now=now)
+    row = clearing.draw_up(by=stage.cast.get_office_member(0), now=now)
     for code, place in stage.ground.communities.items():
         if place.path in between.lines_of(row):
-            clearing.sign(row=row, path=place.path, by=stage.cast.worker(code, 0), now=now)
-    clearing.agree(row=row, by=stage.cast.office(1), now=now + HOUR)
+            clearing.sign(row=row, path=place.path, by=stage.cast.get_worker(code, 0), now=now)
+    clearing.agree(row=row, by=stage.cast.get_office_member(1), now=now + HOUR)
     stage.done += 2
 
 
@@ -239,8 +239,8 @@ def live(stage: Stage) -> Iterator[Play]:
         some = Neighbours(stage, community, served)
         yield some.live()
         yield some.back()
-        yield some.asking()
-        yield some.using()
+        yield some.seed_request_and_offer()
+        yield some.seed_hour_spending()
         if before is not None:
             yield across(before, some)
         before = some
@@ -258,4 +258,4 @@ def live(stage: Stage) -> Iterator[Play]:
         helpers = {person.pk: person for one in (some, *others) for person in one.helpers}
         yield team(stage, some, [*helpers.values()])
         if community == "GH":
-            yield some.forged()
+            yield some.seed_forged_claim()

@@ -152,7 +152,7 @@ class Town:
     bridges: tuple[tuple[str, Ring], ...]
     size: Spot = field(default=(COLUMNS[-1], ROWS[-1]))
 
-    def area(self, code: str) -> Area:
+    def get_community_layout(self, code: str) -> Area:
         """Return the layout of the community with the given code."""
         return next(area for area in self.areas if area.plan.code == code)
 

@@ -46,13 +46,13 @@ class Names:
         self.signs = [sign for signs, _ in SURNAMES for sign in signs]
         self.weights = [weight for signs, weight in SURNAMES for _ in signs]
 
-    def surname(self) -> str:
+    def pick_surname(self) -> str:
         """Pick a random surname; one in 120 has two characters."""
         if self.chance.random() < 1 / 120:
             return self.chance.choice(DOUBLE)
         return self.chance.choices(self.signs, self.weights)[0]
 
-    def given(self, born: int, *, woman: bool) -> str:
+    def pick_given_name(self, born: int, *, woman: bool) -> str:
         """Pick a random given name that was fashionable in the birth year."""
         if self.chance.random() < 1 / 700:
             return self.chance.choice(RARE_GIVEN)
@@ -65,8 +65,8 @@ class Names:
             return name[0] + other[-1] if name[0] != other[-1] else name
         return name
 
-    def whole(self, born: int, *, woman: bool, surname: str = "") -> str:
+    def pick_full_name(self, born: int, *, woman: bool, surname: str = "") -> str:
         """Pick a random full name, occasionally an ethnic minority name written with a middle dot."""
         if not surname and self.chance.random() < 1 / 250:
             return self.chance.choice(MINORITY)
-        return (surname or self.surname()) + self.given(born, woman=woman)
+        return (surname or self.pick_surname()) + self.pick_given_name(born, woman=woman)

@@ -28,7 +28,7 @@ class Ground:
     buildings: dict[tuple[str, int], Place]
     doors: dict[tuple[str, str], Place] = field(default_factory=dict)
 
-    def place(self, community: str, door: str) -> Place:
+    def get_place(self, community: str, door: str) -> Place:
         """Return the place of a door such as `3-201`, or the community itself if no door is given."""
         return self.doors[(community, door)] if door else self.communities[community]
 

@@ -122,63 +122,67 @@ def live(stage: Stage, story: Story) -> Iterator[datetime]:
 def _talk(stage: Stage, matter: str) -> Iterator[datetime]:
     talk = Gathering(stage, XZ, evening(stage, TALK))
     now = talk.begins - timedelta(days=3, hours=2)
-    talk.opened("talk", "停车，先把话说完", now)
-    with talk.kept(now):
-        talk.takes_up([matter], "hear", now)
-        talk.asks(["XZ:property", "street:construction"], ["street:police"], now)
-        talk.hangs("香樟家园篮球场", "有车的、没车的、开三轮的都来。今晚不定办法，只把每个人的难处说完。", now)
+    talk.create_meeting("talk", "停车，先把话说完", now)
+    with talk.batch_writes(now):
+        talk.add_agenda_items([matter], "hear", now)
+        talk.invite_units(["XZ:property", "street:construction"], ["street:police"], now)
+        talk.announce_meeting(
+            "香樟家园篮球场", "有车的、没车的、开三轮的都来。今晚不定办法，只把每个人的难处说完。", now
+        )
     yield (now := talk.begins - timedelta(days=1))
-    talk.answered(now)
+    talk.answer_invitations(now)
     yield (now := talk.begins - timedelta(minutes=10))
-    seats = talk.come_in(neighbours(stage, XZ, 18, "parking talk"), now)
+    seats = talk.sign_in_attendees(neighbours(stage, XZ, 18, "parking talk"), now)
     yield (now := talk.begins)
-    talk.begins_now(now)
+    talk.open_meeting_session(now)
     for seat, (side, gist) in zip(seats, TALKED, strict=False):
         yield (now := now + timedelta(minutes=4))
-        talk.says(seat, side, gist, now)
+        talk.record_speech(seat, side, gist, now)
     yield (now := now + timedelta(minutes=20))
-    with talk.kept(now):
-        talk.settles(
+    with talk.batch_writes(now):
+        talk.record_item_outcome(
             1, "四十个人说的并成三句：让出救命的路，公平地分，给三轮和电瓶车一个位置。办法写成草案，开听证会。", now
         )
-        talk.ends(now)
+        talk.close_meeting(now)
     yield (now := talk.begins + NEXT_MORNING)
-    talk.written_up(now)
+    talk.post_drafted_minutes(now)
 
 
 def _hearing(stage: Stage, hearing: Gathering, matter: str) -> Iterator[datetime]:
     """Seed a hearing of twelve representatives in which every opinion gets a reasoned answer."""
     people = neighbours(stage, XZ, 12, "parking hearing")
     yield (now := hearing.begins - timedelta(days=8))
-    hearing.opened("hearing", "香樟家园停车办法听证会", now)
-    with hearing.kept(now):
-        hearing.takes_up([matter], "hear", now)
-        hearing.lists(people, "representative", now, affected=7)
-        hearing.asks(["XZ:property", "street:construction"], [], now)
+    hearing.create_meeting("hearing", "香樟家园停车办法听证会", now)
+    with hearing.batch_writes(now):
+        hearing.add_agenda_items([matter], "hear", now)
+        hearing.add_to_roll(people, "representative", now, affected=7)
+        hearing.invite_units(["XZ:property", "street:construction"], [], now)
         meetings.send_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
-        hearing.hangs("香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now)
+        hearing.announce_meeting(
+            "香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now
+        )
     yield (now := hearing.begins - timedelta(days=1))
-    hearing.answered(now)
+    hearing.answer_invitations(now)
     yield (now := hearing.begins - timedelta(minutes=8))
-    seats = hearing.come_in(people, now)
+    seats = hearing.sign_in_attendees(people, now)
     yield (now := hearing.begins)
-    hearing.begins_now(now)
+    hearing.open_meeting_session(now)
     given: list[tuple[Opinion, str, str]] = []
     for seat, (side, text, answer, reason) in zip(seats, OPINIONS, strict=False):
         yield (now := now + timedelta(minutes=5))
         opinion = room.give(number=hearing.number, item=1, seat=seat, side=side, text=text, by=hearing.by, now=now)
         given.append((opinion, answer, reason))
     yield (now := now + timedelta(minutes=9))
-    with hearing.kept(now):
-        hearing.settles(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
-        hearing.ends(now)
+    with hearing.batch_writes(now):
+        hearing.record_item_outcome(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
+        hearing.close_meeting(now)
     yield (now := _at(stage, HEARING + 2, 600))
-    with hearing.kept(now):
+    with hearing.batch_writes(now):
         for opinion, answer, reason in given:
             room.answer(
                 number=hearing.number, opinion=opinion.uuid, answer=answer, reason=reason, by=hearing.by, now=now
             )
-        hearing.written_up(now)
+        hearing.post_drafted_minutes(now)
     stage.done += 2 * len(given) + 1
 
 
@@ -186,19 +190,21 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
     """Seed a council that loses its quorum at 19:42 and passes the motion a week later."""
     members = neighbours(stage, XZ, MEMBERS, "parking council")
     yield (now := council.begins - timedelta(days=4))
-    council.opened("council", "香樟家园停车议事会", now)
-    with council.kept(now):
-        council.takes_up([matter], "decide", now)
-        council.lists(members, "member", now)
-        council.asks(["XZ:property", "street:construction"], ["street:police"], now)
+    council.create_meeting("council", "香樟家园停车议事会", now)
+    with council.batch_writes(now):
+        council.add_agenda_items([matter], "decide", now)
+        council.add_to_roll(members, "member", now)
+        council.invite_units(["XZ:property", "street:construction"], ["street:police"], now)
         meetings.send_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
-        council.hangs("香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知")
+        council.announce_meeting(
+            "香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知"
+        )
     yield (now := council.begins - timedelta(days=1))
-    council.answered(now)
+    council.answer_invitations(now)
     yield (now := council.begins - timedelta(minutes=5))
-    seats = council.come_in(members[:FIRST_CAME], now)
+    seats = council.sign_in_attendees(members[:FIRST_CAME], now)
     yield council.begins
-    council.begins_now(council.begins)
+    council.open_meeting_session(council.begins)
     motion = yield from _debated(stage, council, seats)
     lost = council.begins + timedelta(minutes=42)
     yield lost
@@ -209,19 +215,19 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
     meetings.break_off(number=council.number, by=council.by, now=now)
     yield (now := _at(stage, FIRST + 1, 560))
     council.begins = evening(stage, SECOND)
-    council.hangs(
+    council.announce_meeting(
         "香樟家园议事厅", "上一回走了两位，人数不够，没有表决。这一回请说好能坐到最后。", now, "单元门上重新贴的通知"
     )
     yield (now := council.begins - timedelta(minutes=5))
-    council.come_in(members[: MEMBERS - 4], now)
+    council.sign_in_attendees(members[: MEMBERS - 4], now)
     yield council.begins
-    council.begins_now(council.begins)
+    council.open_meeting_session(council.begins)
     yield (now := council.begins + timedelta(minutes=9))
-    with council.kept(now):
+    with council.batch_writes(now):
         room.close_debate(number=council.number, motion=motion, by=council.by, now=now)
         room.count(number=council.number, motion=motion, counts=[Count("hand", 13, 3, 1)], by=council.by, now=now)
-        council.settles(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
-        council.ends(now + timedelta(minutes=2))
+        council.record_item_outcome(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
+        council.close_meeting(now + timedelta(minutes=2))
     yield from _resolved(stage, council, motion, matter)
 
 
@@ -233,7 +239,7 @@ def _debated(stage: Stage, council: Gathering, seats: list[UUID]) -> Generator[d
     room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
     for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
         yield (now := now + timedelta(minutes=5))
-        council.says(seat, side, gist, now)
+        council.record_speech(seat, side, gist, now)
     yield (now := now + timedelta(minutes=4))
     room.close_debate(number=number, motion=motion, by=by, now=now)
     stage.done += 3
@@ -261,7 +267,7 @@ def _resolved(stage: Stage, council: Gathering, motion: UUID, matter: str) -> It
         due = day_of(stage.today, IN_FORCE + owed.days)
         room.set_duty(number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now)
     room.post(number=number, where=WALL, by=by, now=now)
-    council.written_up(now)
+    council.post_drafted_minutes(now)
     yield (now := _at(stage, IN_FORCE, 570))
     room.put_in_force(number=number, by=by, now=now)
     stage.done += 3 + len(DUTIES)
@@ -280,7 +286,7 @@ def _deliver(stage: Stage, matter: str, owed: Owed, now: datetime) -> None:
         commitment=Commitment.objects.get(matter__thread__number=matter, what=owed.what).uuid,
         text=owed.text,
         photos=[Photo(photo(owed.shown, STORY), owed.shown)],
-        by=stage.cast.answering(stage.cast.groups[owed.unit], 0),
+        by=stage.cast.get_unit_responder(stage.cast.groups[owed.unit], 0),
         now=now,
     )
     stage.done += 1
@@ -288,23 +294,25 @@ def _deliver(stage: Stage, matter: str, owed: Owed, now: datetime) -> None:
 
 def _appraised(stage: Stage, story: Story, matter: str) -> Iterator[datetime]:
     """Seed the appraisal at which residents rate one duty unsolved, which reopens the matter a level higher."""
-    people = [stage.person(said) for said in (story.first, *story.also)]
+    people = [stage.get_speaker(said) for said in (story.first, *story.also)]
     meeting = Gathering(stage, XZ, evening(stage, APPRAISAL))
     yield (now := meeting.begins - timedelta(days=3, hours=1))
-    meeting.opened("appraisal", "停车办法，说的人来评", now)
-    with meeting.kept(now):
-        meeting.takes_up([matter], "evaluate", now)
-        meeting.asks(["XZ:property", "street:construction"], [], now)
-        meeting.hangs("香樟家园篮球场", "当初说过话的四十位都请到。三件事一件一件评，办的人坐在边上听。", now)
+    meeting.create_meeting("appraisal", "停车办法，说的人来评", now)
+    with meeting.batch_writes(now):
+        meeting.add_agenda_items([matter], "evaluate", now)
+        meeting.invite_units(["XZ:property", "street:construction"], [], now)
+        meeting.announce_meeting(
+            "香樟家园篮球场", "当初说过话的四十位都请到。三件事一件一件评，办的人坐在边上听。", now
+        )
     yield (now := meeting.begins - timedelta(days=1))
-    meeting.answered(now)
+    meeting.answer_invitations(now)
     yield (now := meeting.begins - timedelta(minutes=10))
-    seats = meeting.come_in(people[:12], now)
+    seats = meeting.sign_in_attendees(people[:12], now)
     yield (now := meeting.begins)
-    meeting.begins_now(now)
+    meeting.open_meeting_session(now)
     duties = [Duty.objects.get(number=matter, what=owed.what) for owed in DUTIES]
     yield (now := now + timedelta(minutes=len(seats)))
-    with meeting.kept(now):
+    with meeting.batch_writes(now):
         for index, seat in enumerate(seats):
             lit = index % 3 == 0  # a third of them have light enough
             _says_of(meeting, seat, duties[2], lit, now)
@@ -312,10 +320,10 @@ def _appraised(stage: Stage, story: Story, matter: str) -> Iterator[datetime]:
             for seat in seats[:3]:
                 _says_of(meeting, seat, duty, True, now)
     yield (now := now + timedelta(minutes=6))
-    meeting.settles(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
-    meeting.ends(now)
+    meeting.record_item_outcome(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
+    meeting.close_meeting(now)
     yield (now := meeting.begins + NEXT_MORNING)
-    meeting.written_up(now)
+    meeting.post_drafted_minutes(now)
     yield from _solved(stage, matter, len(people))
 
 
@@ -338,7 +346,7 @@ def _solved(stage: Stage, matter: str, voices: int) -> Iterator[datetime]:
     """Seed the office's new gate in the wall, and call-backs in which most residents rate it solved."""
     yield (now := _at(stage, APPRAISAL + 11, 620))
     due = day_of(stage.today, APPRAISAL + 11 + AGAIN.days)
-    answering.promise(number=matter, what=AGAIN.what, due=due, by=stage.cast.office(0), now=now)
+    answering.promise(number=matter, what=AGAIN.what, due=due, by=stage.cast.get_office_member(0), now=now)
     yield (now := _at(stage, APPRAISAL + 11 + AGAIN.took, 950))
     _deliver(stage, matter, AGAIN, now)
     now = _at(stage, APPRAISAL + 12 + AGAIN.took, 540)

@@ -110,10 +110,10 @@ def _add_own_kind(stage: Stage, now: datetime) -> MarkKind:
         purpose="子女不在身边的老两口，节日和极端天气时安排探访",
         ground="居民委员会组织法第十条",
         months=12,
-        by=stage.cast.worker(SHOWN, 0),
+        by=stage.cast.get_worker(SHOWN, 0),
         now=then,
     )
-    approve_kind(kind=kind, by=stage.cast.office(0), now=then + timedelta(days=1))
+    approve_kind(kind=kind, by=stage.cast.get_office_member(0), now=then + timedelta(days=1))
     return kind
 
 
@@ -134,11 +134,11 @@ def insert(stage: Stage, *, seed: int, now: datetime) -> None:
             drawn += [Mark(person=one, kind=own.code) for one in home]
         for mark in drawn:
             checked_on = today - timedelta(days=chance.randint(5, 300))
-            note_check(mark, mark_kinds.SHIPPED.get(mark.kind, own), stage.cast.worker(code, 0), checked_on)
+            note_check(mark, mark_kinds.SHIPPED.get(mark.kind, own), stage.cast.get_worker(code, 0), checked_on)
         marks += drawn
     shown, alone = stage.ground.communities[SHOWN].path, mark_kinds.SHIPPED[mark_kinds.ALONE]
     for mark in [one for one in marks if one.kind == alone.code and one.person.place_path.startswith(shown)][:3]:
-        note_check(mark, alone, stage.cast.worker(SHOWN, 0), today - timedelta(days=359))  # due within the week
+        note_check(mark, alone, stage.cast.get_worker(SHOWN, 0), today - timedelta(days=359))  # due within the week
     people = [person for home in homes.values() for person in home]
     rows = [
         (
@@ -159,4 +159,4 @@ def insert(stage: Stage, *, seed: int, now: datetime) -> None:
         if (one.pk in marked or one.hukou_address or (one.birth_year or today.year) <= today.year - 60)
         and chance.random() < 0.95
     ]
-    IdentityNumber.objects.bulk_create(_list_numbers(asked, now, stage.cast.office(0).ref))
+    IdentityNumber.objects.bulk_create(_list_numbers(asked, now, stage.cast.get_office_member(0).ref))

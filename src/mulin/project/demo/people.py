@@ -112,12 +112,12 @@ def _fill(
             yield [Resident(area.plan.code, next(doors), name, year - chance.randint(60, 88))]
     while count < wanted:
         ages = OLD_PAIR if old else chance.choices(types, weights)[0][: max(1, wanted - count)]
-        surname, home, door = names.surname(), [], old.pop() if old else next(doors)
+        surname, home, door = names.pick_surname(), [], old.pop() if old else next(doors)
         for place, (youngest, oldest) in enumerate(ages):
             born = year - chance.randint(youngest, oldest)
             woman = (place + (chance.random() < 0.5)) % 2 == 0
             own = surname if place == 0 or place >= len(ages) - (len(ages) > 2) else ""
-            home.append(Resident(area.plan.code, door, names.whole(born, woman=woman, surname=own), born))
+            home.append(Resident(area.plan.code, door, names.pick_full_name(born, woman=woman, surname=own), born))
         count += len(home)
         yield home
 

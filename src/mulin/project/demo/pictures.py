@@ -91,23 +91,23 @@ def _ground(b: Brush, caption: str) -> float:
     dark = _names(DARK, caption) < len(caption)
     if _names(INDOORS, caption) < len(caption):
         wall, floor = ("#d9c9a8", "#a98d6c") if dark else ("#f1e7d3", "#d2bd9b")
-        b.box(0, 0, width, 880, wall)
-        b.box(0, 880, width, height, floor)
-        b.box(0, 610, width, 622, "#cdbb98")
-        b.box(0, 868, width, 884, "#9b7f5e")
+        b.draw_box(0, 0, width, 880, wall)
+        b.draw_box(0, 880, width, height, floor)
+        b.draw_box(0, 610, width, 622, "#cdbb98")
+        b.draw_box(0, 868, width, 884, "#9b7f5e")
         return 960
     sky = (
         ("#33454f", "#46606a")
         if dark
         else b.chance.choice((("#d5e5e2", "#e9efe6"), ("#e6e4d4", "#f2ecdc"), ("#dfe6df", "#f1efe3")))
     )
-    b.box(0, 0, width, 375, sky[0])
-    b.box(0, 375, width, 860, sky[1])
-    b.disc(b.chance.choice((260, 1320)), 210, 74, "#f3e3b0" if dark else "#f6d9a8")
+    b.draw_box(0, 0, width, 375, sky[0])
+    b.draw_box(0, 375, width, 860, sky[1])
+    b.draw_disc(b.chance.choice((260, 1320)), 210, 74, "#f3e3b0" if dark else "#f6d9a8")
     for step in range(7):
         left = step * 240 - b.chance.randint(0, 120)
         top = b.chance.randint(430, 620)
-        b.box(
+        b.draw_box(
             left,
             top,
             left + b.chance.randint(170, 250),
@@ -118,10 +118,10 @@ def _ground(b: Brush, caption: str) -> float:
             for column in range(3):
                 lit = dark and b.chance.random() < 0.4
                 pane = GLOW if lit else "#42555c" if dark else "#b9aa94"
-                b.box(
+                b.draw_box(
                     left + 28 + column * 54, top + 40 + row * 78, left + 58 + column * 54, top + 84 + row * 78, pane, 4
                 )
-    b.box(0, 860, width, height, "#5d6a60" if dark else b.chance.choice(("#c9c0ab", "#bfc4a9", "#d3c3a4")))
+    b.draw_box(0, 860, width, height, "#5d6a60" if dark else b.chance.choice(("#c9c0ab", "#bfc4a9", "#d3c3a4")))
     if _names(WET, caption) < len(caption):
         outdoors.water(b, width / 2, 1010, 420)
         return 1040

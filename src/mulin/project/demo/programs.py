@@ -81,7 +81,7 @@ def live(stage: Stage, start: datetime, communities: set[str]) -> Iterator[datet
         stage.done += 1
         if report.answer:
             yield at + timedelta(minutes=50)
-            worker = stage.cast.worker(report.community, 0)
+            worker = stage.cast.get_worker(report.community, 0)
             number = slip.voice.thread.number
             intake.answer(number=number, text=report.answer, by=worker, now=at + timedelta(minutes=50))
             stage.done += 1

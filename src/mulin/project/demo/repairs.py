@@ -28,19 +28,19 @@ def council(stage: Stage) -> Iterator[datetime]:
     if len(members) < len(SLIPS):
         return
     yield (now := held.begins - timedelta(days=5, hours=4))
-    held.opened("council", "今年的零修费怎么用", now)
+    held.create_meeting("council", "今年的零修费怎么用", now)
     number = held.number
-    with held.kept(now):
+    with held.batch_writes(now):
         meetings.add_item(number=number, title=TITLE, purpose="decide", by=by, now=now)
         meetings.send_material(number=number, order=1, text=OPTIONS, by=by, now=now)
-        held.lists(members, "member", now)
-        held.hangs("银杏里社区议事厅", "五样都问过价，钱不够都办。先勾一勾，再表决。", now)
+        held.add_to_roll(members, "member", now)
+        held.announce_meeting("银杏里社区议事厅", "五样都问过价，钱不够都办。先勾一勾，再表决。", now)
     yield (now := held.begins)
-    with held.kept(now):
-        seats = held.come_in(members, now)
-        held.begins_now(now)
+    with held.batch_writes(now):
+        seats = held.sign_in_attendees(members, now)
+        held.open_meeting_session(now)
     yield (now := now + timedelta(minutes=25))
-    with held.kept(now):
+    with held.batch_writes(now):
         room.list_options(
             number=number, item=1, money=MONEY, options=costs.options(OPTIONS, MONEY), most=3, by=by, now=now
         )
@@ -49,17 +49,17 @@ def council(stage: Stage) -> Iterator[datetime]:
         room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
         room.close_debate(number=number, motion=motion, by=by, now=now)
         room.count(number=number, motion=motion, counts=[Count("hand", 8, 0, 1)], by=by, now=now)
-        held.settles(1, text, now)
-        held.ends(now)
+        held.record_item_outcome(1, text, now)
+        held.close_meeting(now)
     yield (now := held.begins + NEXT_MORNING)
     resolved = room.resolve(number=number, motion=motion, by=by, now=now)
     decision, owner = resolved.thread.number, stage.cast.groups["YX:committee"]
     due = local_day(now) + timedelta(days=30)
     room.set_duty(number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now)
     room.post(number=decision, where=WALL, by=by, now=now)
-    held.written_up(now)
+    held.post_drafted_minutes(now)
     yield (now := now + timedelta(days=4))
-    held.signed(seats, now)
+    held.sign_minutes(seats, now)
     yield (now := now + timedelta(days=POSTING_DAYS - 3))
     room.put_in_force(number=decision, by=by, now=now)
     yield (now := now + timedelta(days=10))

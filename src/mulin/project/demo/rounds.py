@@ -53,34 +53,34 @@ class Rounds:
         self.agenda: list[tuple[datetime, int, Act]] = []
         self.count = 0
 
-    def play(self) -> Iterator[datetime]:
+    def run_scheduled_actions(self) -> Iterator[datetime]:
         """Run the queued actions in time order, yielding each one's time first."""
         while self.agenda:
             at, _order, act = heapq.heappop(self.agenda)
             yield at
             act(at)
 
-    def at(self, day: int, hour: time, act: Act) -> None:
+    def schedule_on_day(self, day: int, hour: time, act: Act) -> None:
         """Queue an action for a time on a numbered day of the demo year."""
-        self.later(datetime.combine(day_of(self.stage.today, day), hour, tzinfo=ZONE), act)
+        self.schedule_at(datetime.combine(day_of(self.stage.today, day), hour, tzinfo=ZONE), act)
 
-    def later(self, at: datetime, act: Act) -> None:
+    def schedule_at(self, at: datetime, act: Act) -> None:
         """Queue an action for the given datetime."""
         self.count += 1
         # The counter breaks ties, so the heap never compares two callables.
         heapq.heappush(self.agenda, (at, self.count, act))
 
-    def agree(self, which: Q, now: datetime, *, last: bool = False) -> None:
+    def arrange_visit_round(self, which: Q, now: datetime, *, last: bool = False) -> None:
         """Plan visits for the matching active pairs; the `last` round leaves some pairs overdue today."""
         rows = Pair.objects.filter(which, state=Pair.State.ACTIVE, person__place_path__below=self.path)
         pairs = list(rows.select_related("person", "helper__person").order_by("next_due", "pk"))
         if last and len(pairs) > 2 * FORGOTTEN:
             del pairs[:FORGOTTEN]
-        if made := self._plan(pairs, hours(local_day(now)), now):
+        if made := self._plan_visits(pairs, hours(local_day(now)), now):
             typed = datetime.combine(local_day(now) + timedelta(days=DAYS + 1), time(11), ZONE)
-            self.later(typed, partial(self._type_in, made, last=last))
+            self.schedule_at(typed, partial(self._enter_visit_receipts, made, last=last))
 
-    def _plan(self, pairs: Sequence[Pair], times: Sequence[tuple[str, datetime]], now: datetime) -> list[Visit]:
+    def _plan_visits(self, pairs: Sequence[Pair], times: Sequence[tuple[str, datetime]], now: datetime) -> list[Visit]:
         """Plan each pair's visit at a time that suits both, retrying if a helper is already booked."""
         if not pairs:
             return []
@@ -98,7 +98,7 @@ class Rounds:
                 return weekly.plan_many(agreed=agreed, by=self.worker, now=now)
         raise RuntimeError(f"no visits could be agreed on in {self.path} on {now:%d %B}")
 
-    def _type_in(self, made: Sequence[Visit], now: datetime, *, last: bool) -> None:
+    def _enter_visit_receipts(self, made: Sequence[Visit], now: datetime, *, last: bool) -> None:
         """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
         chance, outcomes = self.chance, dict[int, str]()
         for outcome, often in (("thing", FOUND), (NOT_MET, MISSED)):
@@ -118,23 +118,23 @@ class Rounds:
         weekly.type_in(slips=slips, by=self.worker, now=now)
         self.stage.done += 1
         if outcomes and not last:
-            self.later(now + HOUR, self.follow_up)
+            self.schedule_at(now + HOUR, self.finish_follow_ups)
             for slip in slips:
                 if slip.outcome == NOT_MET:
-                    self.later(now + 2 * HOUR, partial(self._again, slip.visit.pair_id))
+                    self.schedule_at(now + 2 * HOUR, partial(self._reschedule_missed_visit, slip.visit.pair_id))
 
-    def follow_up(self, now: datetime) -> None:
+    def finish_follow_ups(self, now: datetime) -> None:
         """Complete all open follow-ups of visits and ended pairs, as the worker."""
         for row in FollowUp.objects.filter(done_at=None, pair__person__place_path__below=self.path).order_by("pk"):
             follow_ups.finish(row=row, result=FollowUp.Result.SPOKE, by=self.worker, now=now)
             self.stage.done += 1
 
-    def _again(self, pair: int, now: datetime) -> None:
+    def _reschedule_missed_visit(self, pair: int, now: datetime) -> None:
         rows = Pair.objects.filter(pk=pair, state=Pair.State.ACTIVE).select_related("person", "helper__person")
-        for visit in self._plan(list(rows), hours(local_day(now)), now):
-            self.later(visit.starts_at + timedelta(minutes=3), partial(self._go, visit))
+        for visit in self._plan_visits(list(rows), hours(local_day(now)), now):
+            self.schedule_at(visit.starts_at + timedelta(minutes=3), partial(self._record_visit_by_phone, visit))
 
-    def _go(self, visit: Visit, now: datetime) -> None:
+    def _record_visit_by_phone(self, visit: Visit, now: datetime) -> None:
         """Record a visit that the helper reports by phone, and schedule its confirmation for the next day."""
         if not Visit.objects.filter(pk=visit.pk, state=Visit.State.PLANNED).exists():
             return
@@ -142,8 +142,8 @@ class Rounds:
         left = now + timedelta(minutes=self.chance.randint(30, 55))
         visits.end(visit=visit, outcome="well", by=self.worker, now=left)
         self.stage.done += 2
-        self.later(left + timedelta(days=1), partial(self._confirm, visit))
+        self.schedule_at(left + timedelta(days=1), partial(self._confirm_visit, visit))
 
-    def _confirm(self, visit: Visit, now: datetime) -> None:
+    def _confirm_visit(self, visit: Visit, now: datetime) -> None:
         visits.confirm(visit=visit, happened=True, by=self.stage.cast.viewers[CALLBACK], now=now)
         self.stage.done += 1

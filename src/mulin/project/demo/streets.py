@@ -37,16 +37,16 @@ class Drawing:
     heights: dict[Spot, int] = field(default_factory=dict)
     ways: list[dict[str, object]] = field(default_factory=list)
 
-    def way(self, course: Sequence[Spot], name: str = "", flags: int = int(Way.FOOTPATH)) -> None:
+    def add_way(self, course: Sequence[Spot], name: str = "", flags: int = int(Way.FOOTPATH)) -> None:
         """Add a way through the given points to the walking network."""
         numbers = [self.points.setdefault(spot, len(self.points) + 1) for spot in course]
         self.ways.append({"id": len(self.ways) + 1, "points": numbers, "flags": flags, "name": name})
 
-    def crossing(self, one: Spot, other: Spot, kind: Point) -> None:
+    def add_crossing(self, one: Spot, other: Spot, kind: Point) -> None:
         """Add a street crossing between two points, with a waiting point in the middle."""
         middle = ((one[0] + other[0]) // 2, (one[1] + other[1]) // 2)
         self.spots[middle] = int(kind)
-        self.way([one, middle, other])
+        self.add_way([one, middle, other])
 
 
 def survey(town: Town) -> reach.RawWays:
@@ -58,20 +58,20 @@ def survey(town: Town) -> reach.RawWays:
             area = blocks[plan.code]
             _pavement(drawn, area, c, r)
             for course, flags in _lanes(area):
-                drawn.way(course, flags=int(flags))
+                drawn.add_way(course, flags=int(flags))
             if plan.code in ALLEY:
                 stops = (PAVEMENT, *(part.middle for part in _rows(area)), FAR)
-                drawn.way([_at(area, stop, 500) for stop in stops], ALLEY[plan.code])
+                drawn.add_way([_at(area, stop, 500) for stop in stops], ALLEY[plan.code])
             for wall in _walls(area):
-                drawn.way(wall, flags=int(Way.WALL))
+                drawn.add_way(wall, flags=int(Way.WALL))
             if c + 1 < len(row):
                 _join(drawn, area, blocks[row[c + 1].code], east=True)
             if 0 < r < len(GRID) - 1:
                 _join(drawn, area, blocks[GRID[r + 1][c].code], east=False)
     for (name, _line), (column, across, steps) in zip(town.bridges, BRIDGES, strict=True):
         south, north = (blocks[GRID[bank][column].code] for bank in (0, 1))
-        drawn.way([_at(south, across, FAR), _at(north, across, PAVEMENT)], name, int(Way.FOOTPATH | steps))
-    drawn.way([*town.canal, town.canal[0]], "运河", int(Way.WATER))
+        drawn.add_way([_at(south, across, FAR), _at(north, across, PAVEMENT)], name, int(Way.FOOTPATH | steps))
+    drawn.add_way([*town.canal, town.canal[0]], "运河", int(Way.WATER))
     return reach.from_tables(
         [
             {
@@ -122,9 +122,9 @@ def _pavement(drawn: Drawing, area: Area, column: int, row: int) -> None:
     south, north = ({*across, *(middle for middle, gate in _gates(area) if gate == side)} for side in (0, 1))
     names = ROADS_ACROSS[row], SOUTH_BANK if row == 0 else ROADS_ACROSS[row + 1]
     for up, stops, name in zip((PAVEMENT, FAR), (south, north), names, strict=True):
-        drawn.way([_at(area, stop, up) for stop in sorted(stops)], name, int(flags))
+        drawn.add_way([_at(area, stop, up) for stop in sorted(stops)], name, int(flags))
     for over, name in ((PAVEMENT, ROADS_UP[column]), (FAR, ROADS_UP[column + 1])):
-        drawn.way([_at(area, over, up) for up in sorted(across)], name, int(flags))
+        drawn.add_way([_at(area, over, up) for up in sorted(across)], name, int(flags))
 
 
 def _join(drawn: Drawing, one: Area, other: Area, *, east: bool) -> None:
@@ -137,7 +137,7 @@ def _join(drawn: Drawing, one: Area, other: Area, *, east: bool) -> None:
             if east
             else (_at(one, stop, FAR), _at(other, stop, PAVEMENT))
         )
-        drawn.crossing(*ends, kind)
+        drawn.add_crossing(*ends, kind)
 
 
 @dataclass(frozen=True)

@@ -156,7 +156,7 @@ def _ask(stage: Stage, number: str, questions: Sequence[Question], days: range) 
         now = _at(stage, day, 600)
         yield now
         for row in rows[turn * each : (turn + 1) * each]:
-            worker = stage.cast.worker(row.place_path.split("/")[1], turn)
+            worker = stage.cast.get_worker(row.place_path.split("/")[1], turn)
             luck = chance.randrange(100)
             stage.done += 1
             if luck >= ANSWERS:
@@ -177,7 +177,7 @@ def _ask(stage: Stage, number: str, questions: Sequence[Question], days: range) 
 
 def needs(stage: Stage) -> Play:
     """Seed the survey of residents' needs: a sample of 300 households, closed and published."""
-    office, street = stage.cast.office(0), stage.ground.street
+    office, street = stage.cast.get_office_member(0), stage.ground.street
     now = _at(stage, 249, 545)
     yield now
     _figures(stage, office, now)
@@ -199,7 +199,7 @@ def needs(stage: Stage) -> Play:
 
 def canteen(stage: Stage) -> Play:
     """Seed an open survey on one community's canteen, with half of the sample visited so far."""
-    office, place = stage.cast.office(1), stage.ground.communities["GH"]
+    office, place = stage.cast.get_office_member(1), stage.ground.communities["GH"]
     now = _at(stage, 358, 550)
     yield now
     words = ("食堂怎么开", "食堂下个月开张，几点开饭、收多少钱，听大家的。")

@@ -73,23 +73,23 @@ def _length(item: Item) -> timedelta:
 def _evening(held: Gathering, talk: Talk, now: datetime) -> list[UUID]:
     """Record a talk's sign-ins, speeches and outcomes with their own times; return the residents' seats."""
     at = held.begins
-    seats = held.come_in(neighbours(held.stage, talk.community, talk.came, talk.key), now, at - DOORS)
-    held.begins_now(now, at)
+    seats = held.sign_in_attendees(neighbours(held.stage, talk.community, talk.came, talk.key), now, at - DOORS)
+    held.open_meeting_session(now, at)
     for order, item in enumerate(talk.items, 1):
         for seat, (side, gist) in zip(seats, item.said, strict=False):
             at += _speech(gist)
-            held.says(seat, side, gist, now, order, at=at)
+            held.record_speech(seat, side, gist, now, order, at=at)
         at += SETTLING
-        held.settles(order, item.became, now, at)
-    held.ends(now)
+        held.record_item_outcome(order, item.became, now, at)
+    held.close_meeting(now)
     return seats
 
 
 def _called(held: Gathering, talk: Talk, now: datetime) -> None:
-    held.takes_up([number_of(item.about) for item in talk.items], "hear", now)
-    held.asks(talk.units, talk.away, now)
-    held.answered(now)
-    held.hangs(talk.room, talk.notice, now, since=held.begins - POSTED)
+    held.add_agenda_items([number_of(item.about) for item in talk.items], "hear", now)
+    held.invite_units(talk.units, talk.away, now)
+    held.answer_invitations(now)
+    held.announce_meeting(talk.room, talk.notice, now, since=held.begins - POSTED)
 
 
 def live(stage: Stage, talk: Talk) -> Iterator[datetime]:
@@ -99,19 +99,19 @@ def live(stage: Stage, talk: Talk) -> Iterator[datetime]:
     if talk.day < RECENT:  # one transaction in place of five, for a quick first start
         yield ends
         with writing(by=held.by, now=ends):
-            held.opened("talk", talk.title, ends)
-            with held.kept(ends):
+            held.create_meeting("talk", talk.title, ends)
+            with held.batch_writes(ends):
                 _called(held, talk, ends)
-                held.written_up(ends, signed=_evening(held, talk, ends))
+                held.post_drafted_minutes(ends, signed=_evening(held, talk, ends))
         return
     yield (now := begins - POSTED)
-    held.opened("talk", talk.title, now)
-    with held.kept(now):
+    held.create_meeting("talk", talk.title, now)
+    with held.batch_writes(now):
         _called(held, talk, now)
     yield ends
-    with held.kept(ends):
+    with held.batch_writes(ends):
         seats = _evening(held, talk, ends)
     yield (now := begins + NEXT_MORNING)
-    held.written_up(now)
+    held.post_drafted_minutes(now)
     yield (now := begins + SIGNED)
-    held.signed(seats, now)
+    held.sign_minutes(seats, now)

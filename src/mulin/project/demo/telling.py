@@ -44,7 +44,7 @@ class Stage:
     cards: dict[tuple[str, str], Viewer] = field(default_factory=dict)
     done: int = 0
 
-    def person(self, said: Said) -> Person:
+    def get_speaker(self, said: Said) -> Person:
         """Return the resident who speaks a story's voice."""
         return self.people[(f"{said.community} {said.door}", said.speaker)]
 
@@ -84,15 +84,15 @@ class Telling:
         self.meeting_number = ""
         self.gathering = NOT_YET
 
-    def play(self) -> Iterator[datetime]:
+    def run_story(self) -> Iterator[datetime]:
         """Yield the time of each story event, and perform the event when resumed."""
         for beat in beats(self.story, self.stage.today):
-            at = self._wait_for_window(beat.at) if beat.step and beat.step.do == "silence" else beat.at
+            at = self._delay_past_assessment_window(beat.at) if beat.step and beat.step.do == "silence" else beat.at
             yield at
             self.now = at
-            self._do(beat)
+            self._perform_event(beat)
 
-    def _wait_for_window(self, planned: datetime) -> datetime:
+    def _delay_past_assessment_window(self, planned: datetime) -> datetime:
         """Delay an event until a day after the assessment window ends, which holidays can extend."""
         return max(planned, self.held.window_ends + timedelta(days=1)) if self.held.window_ends else planned
 
@@ -113,35 +113,39 @@ class Telling:
             raise BadStory(f"{self.story.key}: no matter yet")
         return self.matter
 
-    def _keep(self, matter: Matter) -> None:
+    def _update_matter(self, matter: Matter) -> None:
         before = self.matter.holder if self.matter else None
         if before is not None and before.key != matter.holder.key:
             self.former = before
         self.matter = matter
         self.stage.done += 1
 
-    def _worker(self) -> Viewer:
-        return self.cast.worker(self.community, self.turn)
+    def _get_worker(self) -> Viewer:
+        return self.cast.get_worker(self.community, self.turn)
 
-    def _colleague(self) -> Viewer:
-        return self.cast.other_than(self.community, self._holder().ref)
+    def _get_colleague(self) -> Viewer:
+        return self.cast.get_other_colleague(self.community, self._get_assignee_staff().ref)
 
-    def _holder(self) -> Viewer:
-        return self.cast.answering(self.held.holder, self.turn)
+    def _get_assignee_staff(self) -> Viewer:
+        return self.cast.get_unit_responder(self.held.holder, self.turn)
 
-    def _day(self, step: Step, name: str) -> date:
+    def _get_step_date(self, step: Step, name: str) -> date:
         return local_day(self.now) + timedelta(days=int(step.fact[name]))
 
-    def _do(self, beat: Beat) -> None:
+    def _perform_event(self, beat: Beat) -> None:
         if beat.what == "voice":
-            self._hear(beat.voice)
+            self._record_voice(beat.voice)
         elif beat.what == "open":
-            self._open()
+            self._open_matter()
         elif beat.what == "join":
             matter = joining.link(
-                voice=self.numbers[beat.voice], matter=self.number, by=self._worker(), now=self.now, reason="同一件事"
+                voice=self.numbers[beat.voice],
+                matter=self.number,
+                by=self._get_worker(),
+                now=self.now,
+                reason="同一件事",
             )
-            self._keep(matter)
+            self._update_matter(matter)
         elif beat.step is not None:
             step = beat.step
             # A step's `do` value in the TOML file names its handler: "accept" runs _step_accept.
@@ -150,10 +154,10 @@ class Telling:
                 raise BadStory(f"{self.story.key}: {step.do}")
             doing(step, beat)
 
-    def _hear(self, index: int) -> None:
+    def _record_voice(self, index: int) -> None:
         said = self.story.also[index - 1] if index else self.story.first
-        place = self.stage.ground.place(said.community, said.door)
-        by, speaker = self._who(said, index)
+        place = self.stage.ground.get_place(said.community, said.door)
+        by, speaker = self._choose_recorder_and_speaker(said, index)
         slip = intake.record(
             by=by,
             now=self.now,
@@ -171,14 +175,14 @@ class Telling:
         self.numbers[index], self.recorders[index] = slip.voice.thread.number, by.ref
         self.stage.done += 1
 
-    def _who(self, said: Said, index: int) -> tuple[Viewer, Speaker]:
+    def _choose_recorder_and_speaker(self, said: Said, index: int) -> tuple[Viewer, Speaker]:
         """Return who records a voice and who speaks it; on the web, residents record their own."""
-        worker = self.cast.worker(said.community, self.turn + index)
+        worker = self.cast.get_worker(said.community, self.turn + index)
         if said.unit:
             return worker, Speaker(group=self.cast.groups[said.unit])
         if said.anonymous or not said.speaker:
             return worker, ANONYMOUS
-        person = self.stage.person(said)
+        person = self.stage.get_speaker(said)
         if said.channel != "web":
             return worker, Speaker(person=person)
         card = self.stage.cards.get((said.community, said.speaker))
@@ -186,7 +190,7 @@ class Telling:
             return card, Speaker(person=person)
         return PASSER_BY, Speaker(name=said.speaker, phone=person.phone)
 
-    def _open(self) -> None:
+    def _open_matter(self) -> None:
         story = self.story
         matter = matters.open_matter(
             number=self.number,
@@ -196,56 +200,76 @@ class Telling:
             category=code_of({row.code: row.name for row in USUAL}, story.category),
             suggested=next((one.code for one in categories.suggest(story.first.words)), ""),
             klass=story.klass,
-            by=self._worker(),
+            by=self._get_worker(),
             now=self.now,
             ask=self.cast.groups[story.ask],
             key=f"{KEY}:{story.key}:open",
         )
-        self._keep(matter)
+        self._update_matter(matter)
 
     def _step_accept(self, step: Step, _beat: Beat) -> None:
         self.owners.add(self.held.holder)
-        self._keep(answering.accept(number=self.number, by=self._holder(), now=self.now, text=step.text()))
+        self._update_matter(
+            answering.accept(number=self.number, by=self._get_assignee_staff(), now=self.now, text=step.text())
+        )
 
     def _step_decline(self, step: Step, _beat: Beat) -> None:
-        self._keep(answering.decline(number=self.number, reason=step.text(), by=self._holder(), now=self.now))
+        self._update_matter(
+            answering.decline(number=self.number, reason=step.text(), by=self._get_assignee_staff(), now=self.now)
+        )
 
     def _step_hand_over(self, step: Step, _beat: Beat) -> None:
-        unit, by = self.cast.groups[step.fact["to"]], self._holder()
-        self._keep(answering.hand_over(number=self.number, unit=unit, text=step.text(), by=by, now=self.now))
+        unit, by = self.cast.groups[step.fact["to"]], self._get_assignee_staff()
+        self._update_matter(answering.hand_over(number=self.number, unit=unit, text=step.text(), by=by, now=self.now))
 
     def _step_take_over(self, step: Step, _beat: Beat) -> None:
-        by = self.cast.answering(self.cast.groups[step.fact["to"]], self.turn)
+        by = self.cast.get_unit_responder(self.cast.groups[step.fact["to"]], self.turn)
         self.owners.add(self.cast.groups[step.fact["to"]])
-        self._keep(answering.answer_handover(number=self.number, agreed=True, text=step.text(), by=by, now=self.now))
+        self._update_matter(
+            answering.answer_handover(number=self.number, agreed=True, text=step.text(), by=by, now=self.now)
+        )
 
     def _step_assign(self, step: Step, _beat: Beat) -> None:
         unit = self.cast.groups[step.text("to")]
-        self._keep(
+        self._update_matter(
             matters.ask(
-                number=self.number, unit=unit, by=self.cast.office(self.turn), now=self.now, message=step.text()
+                number=self.number,
+                unit=unit,
+                by=self.cast.get_office_member(self.turn),
+                now=self.now,
+                message=step.text(),
             )
         )
 
     def _step_promise(self, step: Step, _beat: Beat) -> None:
         self.owners.add(self.held.holder)
-        self._keep(
+        self._update_matter(
             answering.promise(
-                number=self.number, what=step.text("what"), due=self._day(step, "due"), by=self._holder(), now=self.now
+                number=self.number,
+                what=step.text("what"),
+                due=self._get_step_date(step, "due"),
+                by=self._get_assignee_staff(),
+                now=self.now,
             )
         )
 
     def _step_propose_date(self, step: Step, _beat: Beat) -> None:
-        self._keep(
+        self._update_matter(
             answering.propose_date(
-                number=self.number, due=self._day(step, "due"), text=step.text(), by=self._holder(), now=self.now
+                number=self.number,
+                due=self._get_step_date(step, "due"),
+                text=step.text(),
+                by=self._get_assignee_staff(),
+                now=self.now,
             )
         )
 
     def _step_agree_date(self, step: Step, _beat: Beat) -> None:
         agreed = step.do == "agree_date"
-        self._keep(
-            matters.agree_date(number=self.number, by=self._colleague(), now=self.now, agreed=agreed, text=step.text())
+        self._update_matter(
+            matters.agree_date(
+                number=self.number, by=self._get_colleague(), now=self.now, agreed=agreed, text=step.text()
+            )
         )
 
     _step_refuse_date = _step_agree_date
@@ -253,57 +277,69 @@ class Telling:
     def _step_milestone(self, step: Step, _beat: Beat) -> None:
         self.owners.add(self.held.holder)
         matter = answering.plan(
-            number=self.number, text=step.text(), due=self._day(step, "due"), by=self._holder(), now=self.now
+            number=self.number,
+            text=step.text(),
+            due=self._get_step_date(step, "due"),
+            by=self._get_assignee_staff(),
+            now=self.now,
         )
         if matter.proposal:  # further ahead than the unit may set by itself
-            matter = matters.agree_date(number=self.number, by=self._colleague(), now=self.now, agreed=True)
-        self._keep(matter)
+            matter = matters.agree_date(number=self.number, by=self._get_colleague(), now=self.now, agreed=True)
+        self._update_matter(matter)
 
     def _step_pause(self, step: Step, _beat: Beat) -> None:
-        self._keep(
+        self._update_matter(
             clocks.pause(
                 number=self.number,
                 reason=code_of(dict(PAUSES), step.text("reason")),
-                until=self._day(step, "until"),
+                until=self._get_step_date(step, "until"),
                 text=step.text(),
-                by=self._worker(),
+                by=self._get_worker(),
                 now=self.now,
             )
         )
 
-    def _photos(self, step: Step) -> list[Photo]:
+    def _build_step_photos(self, step: Step) -> list[Photo]:
         caption = step.text("photo")
         return [Photo(photo(caption, self.story.key), caption)] if caption else []
 
     def _step_progress(self, step: Step, _beat: Beat) -> None:
-        self._keep(
+        self._update_matter(
             answering.report(
-                number=self.number, text=step.text(), by=self._holder(), now=self.now, photos=self._photos(step)
+                number=self.number,
+                text=step.text(),
+                by=self._get_assignee_staff(),
+                now=self.now,
+                photos=self._build_step_photos(step),
             )
         )
 
     def _step_deliver(self, step: Step, _beat: Beat) -> None:
         open_ones = self.held.commitments.filter(delivered_at=None, dropped_at=None, round=self.held.round)
-        self._keep(
+        self._update_matter(
             answering.deliver(
                 number=self.number,
                 commitment=open_ones.get().uuid,
                 text=step.text(),
-                photos=self._photos(step),
-                by=self._holder(),
+                photos=self._build_step_photos(step),
+                by=self._get_assignee_staff(),
                 now=self.now,
             )
         )
 
     def _step_explain(self, step: Step, _beat: Beat) -> None:
         self.owners.add(self.held.holder)
-        self._keep(
+        self._update_matter(
             answering.explain(
-                number=self.number, text=step.text(), ground=step.text("ground"), by=self._holder(), now=self.now
+                number=self.number,
+                text=step.text(),
+                ground=step.text("ground"),
+                by=self._get_assignee_staff(),
+                now=self.now,
             )
         )
 
-    def _judge_by(self, who: int, how: str) -> Viewer:
+    def _choose_assessment_recorder(self, who: int, how: str) -> Viewer:
         """Return the viewer who records a resident's assessment.
 
         This is the resident if the receipt is used. Otherwise it is the call-back worker if the committee or
@@ -313,18 +349,18 @@ class Telling:
             return Viewer(slips=frozenset({self.numbers[who]}))
         if any(owner.level >= Level.COMMUNITY for owner in self.owners):
             return self.cast.viewers[CALLBACK]
-        return self.cast.other_than(self.community, self.recorders[who])
+        return self.cast.get_other_colleague(self.community, self.recorders[who])
 
     def _step_judge(self, step: Step, _beat: Beat) -> None:
         who, how = int(step.fact["who"]), step.text("how")
-        self._keep(
+        self._update_matter(
             judging.judge(
                 voice=self.numbers[who],
                 heard=step.fact["heard"],
                 solved=step.fact["solved"],
                 satisfied=step.fact["satisfied"],
                 how=how,
-                by=self._judge_by(who, how),
+                by=self._choose_assessment_recorder(who, how),
                 now=self.now,
                 comment=step.text("comment"),
                 for_unit=True,
@@ -333,9 +369,9 @@ class Telling:
 
     def _step_reply(self, step: Step, _beat: Beat) -> None:
         speaks = self.former or self.held.holder
-        self._keep(
+        self._update_matter(
             answering.reply(
-                number=self.number, text=step.text(), by=self.cast.answering(speaks, self.turn), now=self.now
+                number=self.number, text=step.text(), by=self.cast.get_unit_responder(speaks, self.turn), now=self.now
             )
         )
 
@@ -343,18 +379,20 @@ class Telling:
         """Record that the resident raises the matter again, using the receipt."""
         voice = self.numbers[int(step.fact["who"])]
         slip = Viewer(slips=frozenset({voice}))
-        self._keep(judging.say_again(voice=voice, text=step.text(), for_unit=True, by=slip, now=self.now))
+        self._update_matter(judging.say_again(voice=voice, text=step.text(), for_unit=True, by=slip, now=self.now))
 
     def _step_call(self, step: Step, _beat: Beat) -> None:
         """Record that the responsible unit asks the counter to reach the resident."""
-        self.call = answering.want_call(number=self.number, text=step.text(), by=self._holder(), now=self.now)
+        self.call = answering.want_call(
+            number=self.number, text=step.text(), by=self._get_assignee_staff(), now=self.now
+        )
         self.stage.done += 1
 
     def _step_called(self, step: Step, _beat: Beat) -> None:
         """Record the outcome of the call that the unit asked for."""
         if self.call is None:
             raise BadStory(f"{self.story.key}: nobody asked to be called")
-        matters.note_call(request=self.call, outcome=step.text(), by=self._worker(), now=self.now)
+        matters.note_call(request=self.call, outcome=step.text(), by=self._get_worker(), now=self.now)
         self.stage.done += 1
 
     def _step_silence(self, _step: Step, _beat: Beat) -> None:
@@ -375,20 +413,20 @@ class Telling:
             notice=step.text(),
             starts_at=self.gathering,
             room="社区议事厅",
-            by=self.cast.office(self.turn),
+            by=self.cast.get_office_member(self.turn),
             now=self.now,
         )
         self.stage.done += 1
 
     def _step_meeting_done(self, step: Step, _beat: Beat) -> None:
-        by, number = self.cast.office(self.turn), self.meeting_number
+        by, number = self.cast.get_office_member(self.turn), self.meeting_number
         came = self.gathering + timedelta(minutes=3)
         committee = self.cast.groups[f"{self.community}:committee"]
         for office in officers(committee, local_day(self.now)):
             meetings.sign_in(number=number, office=office, at=came, by=by, now=self.now)
         for said in (self.story.first, *self.story.also):
             if said.speaker:
-                meetings.sign_in(number=number, person=self.stage.person(said), at=came, by=by, now=self.now)
+                meetings.sign_in(number=number, person=self.stage.get_speaker(said), at=came, by=by, now=self.now)
                 self.stage.done += 1
         meetings.dispose(number=number, order=1, text=step.text(), by=by, now=self.now)
         meetings.close(number=number, summary=step.text(), by=by, now=self.now)

@@ -25,7 +25,7 @@ def insert(ground: Ground, *, now: datetime) -> None:
     )
     rows: list[Facility] = []
     for code, table in tomllib.loads(DATA.read_text(encoding="utf-8")).items():
-        outline = town.area(code).outline
+        outline = town.get_community_layout(code).outline
         for need, name, name_en, across, up, hours, step_free, capacity in table["facilities"]:
             spot = inside_of(outline, across, up)
             rows.append(

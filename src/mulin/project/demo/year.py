@@ -73,7 +73,7 @@ class Clock:
     queue: list[tuple[datetime, int, Play]] = field(default_factory=list)
     count: int = 0
 
-    def add(self, play: Play) -> None:
+    def add_timeline(self, play: Play) -> None:
         """Queue a timeline: a generator that yields the time of its next step and acts when resumed."""
         self.count += 1
         first = next(play, None)
@@ -81,19 +81,19 @@ class Clock:
             # The counter orders timelines that are due at the same time; generators cannot be compared.
             heapq.heappush(self.queue, (first, self.count, play))
 
-    def run(self, until: datetime, progress: Callable[[datetime], None]) -> None:
+    def run_until(self, until: datetime, progress: Callable[[datetime], None]) -> None:
         """Run all timeline steps and nightly jobs that fall before `until`."""
         while self.queue and self.queue[0][0] < until:
             at, order, play = heapq.heappop(self.queue)
-            self._nights(at, progress)
+            self._run_nightly_jobs(at, progress)
             self.now = max(self.now, at)
             following = next(play, None)
             if following is not None:
                 # A timeline that yields an earlier time is not allowed to turn the clock back.
                 heapq.heappush(self.queue, (max(following, at), order, play))
-        self._nights(until, progress)
+        self._run_nightly_jobs(until, progress)
 
-    def _nights(self, at: datetime, progress: Callable[[datetime], None]) -> None:
+    def _run_nightly_jobs(self, at: datetime, progress: Callable[[datetime], None]) -> None:
         while local_day(self.now) < local_day(at):
             night = midnight(local_day(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
             self.now = night
@@ -136,36 +136,36 @@ def live(stage: Stage, told: Sequence[Story], *, progress: Callable[[datetime], 
     clock = Clock(midnight(day_of(today, 0)), today)
     give_cards(stage, told, now=clock.now)
     for story in told:
-        clock.add(Telling(story, stage).play())
+        clock.add_timeline(Telling(story, stage).run_story())
     small = Small(stage, {story.first.community for story in told})
     associations.arrange(stage, small.communities, clock.now)
     for index, raw in enumerate(everyday("answered")):
         if raw["community"] in small.communities:
-            clock.add(small.answered(index, raw))
+            clock.add_timeline(small.seed_handled_voice(index, raw))
     for index, raw in enumerate(everyday("waiting")):
         if raw["community"] in small.communities:
-            clock.add(small.waiting(index, raw))
-    clock.add(passing_word(stage, clock.now))
-    clock.add(programs.live(stage, clock.now, small.communities))
+            clock.add_timeline(small.seed_unhandled_voice(index, raw))
+    clock.add_timeline(passing_word(stage, clock.now))
+    clock.add_timeline(programs.live(stage, clock.now, small.communities))
     for play in (*diaries.live(stage, small.communities), *hotline.live(stage, small.communities)):
-        clock.add(play)
+        clock.add_timeline(play)
     for play in (*gathered(stage, told, small.communities), *holdings.live(stage, small.communities)):
-        clock.add(play)
-    clock.add(surveys.needs(stage))
-    clock.add(surveys.canteen(stage))
-    clock.add(briefs.live(stage))
-    clock.add(distances.asked(stage))
-    clock.add(distances.kept(stage))
-    clock.add(elections.in_the_village(stage))
-    clock.add(methods.live(stage))
-    clock.add(circle.live(stage, small.communities))
-    clock.add(borrowing.live(stage, small.communities))
-    clock.add(faces.live(stage, small.communities))
+        clock.add_timeline(play)
+    clock.add_timeline(surveys.needs(stage))
+    clock.add_timeline(surveys.canteen(stage))
+    clock.add_timeline(briefs.live(stage))
+    clock.add_timeline(distances.asked(stage))
+    clock.add_timeline(distances.kept(stage))
+    clock.add_timeline(elections.in_the_village(stage))
+    clock.add_timeline(methods.live(stage))
+    clock.add_timeline(circle.live(stage, small.communities))
+    clock.add_timeline(borrowing.live(stage, small.communities))
+    clock.add_timeline(faces.live(stage, small.communities))
     for play in (*helping.live(stage, small.communities), *hours.live(stage), *articles.live(stage, small.communities)):
-        clock.add(play)
+        clock.add_timeline(play)
     for play in (*associations.live(stage, small.communities), *activities.live(stage, small.communities)):
-        clock.add(play)
-    clock.run(midnight(today) + MORNING, progress)
+        clock.add_timeline(play)
+    clock.run_until(midnight(today) + MORNING, progress)
     governing.arrange(stage, midnight(today) + MORNING)
     elections.today(stage, midnight(today) + MORNING)
     tick(midnight(today) + MORNING)
@@ -218,9 +218,9 @@ def give_cards(stage: Stage, told: Sequence[Story], *, now: datetime) -> None:
             name = (said.community, said.speaker)
             if any(community == said.community for community, _ in stage.cards):
                 continue
-            worker = stage.cast.worker(said.community, 0)
-            issue_card(stage.person(said), by=worker, now=now, pin=CARDS[said.community])
-            login = resident_login(stage.person(said), now=now)
+            worker = stage.cast.get_worker(said.community, 0)
+            issue_card(stage.get_speaker(said), by=worker, now=now, pin=CARDS[said.community])
+            login = resident_login(stage.get_speaker(said), now=now)
             stage.cards[name] = viewer_of(login, today=local_day(now))
             stage.done += 1
 
@@ -237,7 +237,7 @@ class Small:
                 self.neighbours.setdefault(home.partition(" ")[0], []).append(person)
         self.communities = set(self.neighbours) & communities
 
-    def _speaker(self, raw: dict[str, Any], index: int) -> Person:
+    def _pick_speaker(self, raw: dict[str, Any], index: int) -> Person:
         chance = random.Random(f"{raw['community']} {index} {raw['words']}")  # noqa: S311
         known = self.neighbours[raw["community"]]
         if "door" in raw:
@@ -249,13 +249,13 @@ class Small:
             known = at_door or known
         return chance.choice(known)
 
-    def _record(self, raw: dict[str, Any], key: str, index: int, now: datetime, stack: uuid.UUID | None) -> str:
-        person = self._speaker(raw, index)
-        worker = self.stage.cast.worker(raw["community"], index)
+    def _record_voice(self, raw: dict[str, Any], key: str, index: int, now: datetime, stack: uuid.UUID | None) -> str:
+        person = self._pick_speaker(raw, index)
+        worker = self.stage.cast.get_worker(raw["community"], index)
         web, box = raw["channel"] == "web", raw["channel"] == "box"
         speaker = intake.ANONYMOUS if box else Speaker(name=person.name, phone=person.phone) if web else Speaker(person)
         if stack is not None:
-            worker = self.stage.cast.worker(raw["community"], 0)
+            worker = self.stage.cast.get_worker(raw["community"], 0)
         slip = intake.record(
             by=PASSER_BY if web else worker,
             now=now,
@@ -272,15 +272,15 @@ class Small:
         self.stage.done += 1
         return slip.voice.thread.number
 
-    def answered(self, index: int, raw: dict[str, Any]) -> Play:
+    def seed_handled_voice(self, index: int, raw: dict[str, Any]) -> Play:
         """Seed a voice that is answered, referred or withdrawn shortly after it is recorded."""
         chance = random.Random(f"answered {index}")  # noqa: S311
         at = midnight(day_of(self.stage.today, raw["day"])) + timedelta(minutes=chance.randint(510, 990), seconds=index)
         yield at
-        number = self._record(raw, f"small-{index}", index, at, None)
+        number = self._record_voice(raw, f"small-{index}", index, at, None)
         then = at + timedelta(minutes=raw["after"])
         yield then
-        worker = self.stage.cast.worker(raw["community"], index)
+        worker = self.stage.cast.get_worker(raw["community"], index)
         if "answer" in raw:
             intake.answer(number=number, text=raw["answer"], by=worker, now=then)
         elif "refer" in raw:
@@ -289,12 +289,12 @@ class Small:
             intake.withdraw(number=number, by=worker, now=then, forget=raw.get("forget", False))
         self.stage.done += 1
 
-    def waiting(self, index: int, raw: dict[str, Any]) -> Play:
+    def seed_unhandled_voice(self, index: int, raw: dict[str, Any]) -> Play:
         """Seed a voice recorded since yesterday afternoon that nobody has handled yet."""
         at = midnight(self.stage.today) + MORNING - timedelta(minutes=raw["before"])
         yield at
         stack = uuid.uuid5(uuid.NAMESPACE_OID, "a stack not finished") if raw.get("stack") else None
-        self._record(raw, f"waiting-{index}", index, at, stack)
+        self._record_voice(raw, f"waiting-{index}", index, at, stack)
 
 
 def beginning(today: date) -> datetime:

@@ -87,14 +87,14 @@ def add_street(*, address: str, token: str, by: Viewer, now: datetime) -> Street
         if street is None or street.removed_at:
             street = street or Street(identity=status["identity"], name=status["name"], added_at=now)
             street.position = (Street.objects.aggregate(last=Max("position"))["last"] or 0) + 1
-            acts.say("district.added", street=str(street.uuid))
+            acts.add_entry("district.added", street=str(street.uuid))
         elif street.address != address:
             raise Refusal(
                 _("%(name)s已经接入了，地址是 %(address)s。如果它换了地址，请在它的页面上更改。")
                 % {"name": street.title, "address": street.address}
             )
         elif reading.decrypt_token(street) != token:
-            acts.say("district.rekeyed", street=str(street.uuid))
+            acts.add_entry("district.rekeyed", street=str(street.uuid))
         street.address, street.token, street.removed_at = address, reading.encrypt_token(token), None
         _save(street)
     reading.read_streets([street], now)
@@ -118,7 +118,7 @@ def move_street(*, street: Street, address: str, token: str = "", by: Viewer, no
         _need_free(address, street)
         street.address, street.token = address, reading.encrypt_token(token)
         _save(street)
-        acts.say("district.moved", street=str(street.uuid))
+        acts.add_entry("district.moved", street=str(street.uuid))
     reading.read_streets([street], now)
 
 
@@ -133,7 +133,7 @@ def replace_token(*, street: Street, token: str, by: Viewer, now: datetime) -> N
         need(not Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists(), Problem.OTHER.label)
         street.token = reading.encrypt_token(token)
         _save(street)
-        acts.say("district.rekeyed", street=str(street.uuid))
+        acts.add_entry("district.rekeyed", street=str(street.uuid))
     reading.read_streets([street], now)
 
 
@@ -146,7 +146,7 @@ def remove_street(*, street: Street, by: Viewer, now: datetime) -> None:
             street.removed_at, street.token = now, ""
             _save(street)
             street.deliveries.filter(state=OfferState.QUEUED).delete()
-            acts.say("district.removed", street=str(street.uuid))
+            acts.add_entry("district.removed", street=str(street.uuid))
 
 
 def place_street(*, street: Street, position: int, by: Viewer) -> None:
@@ -181,7 +181,9 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
         need(alarm.acknowledged_at is None, _("这条告警已经确认过了，原因不能再改。"))
         alarm.acknowledged_at, alarm.acknowledged_by, alarm.reason = now, by.ref, reason
         alarm.save()
-        acts.say("district.acknowledged", alarm=str(alarm.uuid), reason=hashlib.sha256(reason.encode()).hexdigest())
+        acts.add_entry(
+            "district.acknowledged", alarm=str(alarm.uuid), reason=hashlib.sha256(reason.encode()).hexdigest()
+        )
 
 
 def send_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: datetime) -> None:

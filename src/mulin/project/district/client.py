@@ -47,13 +47,13 @@ def _exchange(line: HTTPConnection, path: str, token: str, body: bytes | None) -
     """Send one API request and read the response, with a timer because a socket timeout restarts at each byte."""
     plug, overdue = line.sock, threading.Event()
 
-    def cut_off() -> None:
+    def abort_connection() -> None:
         overdue.set()
         with suppress(OSError):
             plug.shutdown(socket.SHUT_RDWR)
 
     headers = {"Authorization": f"Bearer {token}", "Accept": "application/json"}
-    timer = threading.Timer(ANSWER_SECONDS, cut_off)
+    timer = threading.Timer(ANSWER_SECONDS, abort_connection)
     plug.settimeout(2 * ANSWER_SECONDS)
     timer.start()
     try:

@@ -47,7 +47,7 @@ def decrypt_token(street: Street) -> str:
 
 def _build_question(street: Street, now: datetime) -> Question:
     queued = street.deliveries.filter(state=OfferState.QUEUED, card__street__removed_at=None).order_by("pk")
-    months = [month.text for month in Period.up_to(now, TREND_MONTHS).months]
+    months = [month.text for month in Period.ending_now(now, TREND_MONTHS).months]
     cards = dict(queued.values_list("pk", "card__file")[:CARDS_AT_ONCE])
     return Question(street.address, decrypt_token(street), months, street.head_seq, cards)
 
@@ -128,7 +128,7 @@ def _run(work: Work) -> None:
             read_streets(some, work.now())
         with work.step(done=work.job.done + len(some), size=streets.count(), after=some[-1].pk):
             pass
-    work.tell(answered=streets.filter(problem="").count(), silent=streets.exclude(problem="").count())
+    work.report_counters(answered=streets.filter(problem="").count(), silent=streets.exclude(problem="").count())
 
 
 def ask_due(now: datetime) -> None:

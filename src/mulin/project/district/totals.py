@@ -99,7 +99,7 @@ class Distance:
     definition: Definition
     sent: dict[Street, dict[str, Any]]
 
-    def add(self, *, recounted: bool = False) -> dict[str, Any] | None:
+    def compute_total(self, *, recounted: bool = False) -> dict[str, Any] | None:
         """Total the stored figures, or the latest recounts; return None if no sub-district sent any."""
         sums = [(one["recounted"] if recounted else None) or one["kept"] for one in self.sent.values()]
         amounts: Counter[int] = Counter()

@@ -47,7 +47,7 @@ def raise_alarm(street: Street, kind: Alarm.Kind, now: datetime, **facts: Any) -
     """Create an alarm about a sub-district, and record it in the district's own register."""
     with acting(SYSTEM, now) as acts:
         alarm = Alarm.objects.create(street=street, kind=kind, raised_at=now, **facts)
-        acts.say("district.alarm", street=str(street.uuid), alarm=str(alarm.uuid), kind=kind.value)
+        acts.add_entry("district.alarm", street=str(street.uuid), alarm=str(alarm.uuid), kind=kind.value)
 
 
 def witness_history(street: Street, history: Mapping[str, Any], now: datetime, *, replaced: bool = False) -> None:

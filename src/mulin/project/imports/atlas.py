@@ -53,16 +53,16 @@ class Atlas:
         places = places if doors else places.exclude(kind__in=[Kind.DOOR] if buildings else [Kind.BUILDING, Kind.DOOR])
         self._children: dict[str, dict[str, Place]] = {}  # by code, stored and planned
         for place in places.iterator(chunk_size=5000):
-            self.add(place)
+            self.add_place(place)
 
-    def add(self, place: Place) -> None:
+    def add_place(self, place: Place) -> None:
         """Add a place to the index."""
         self.by_path[place.path] = place
         if place.kind == Kind.BUILDING:
             self._buildings[community_path(place.path), place.code].append(place)
             self._houses[community_path(place.path), place.name_key] = place
         elif place.kind == Kind.DOOR:
-            building = self.above(place.path)
+            building = self.get_parent_path(place.path)
             self._doors[building, place.code] = place
             self._numbers[building, place.code.rpartition("-")[2]].append(place)
         else:
@@ -70,26 +70,30 @@ class Atlas:
                 self._named[key].append(place)
 
     @staticmethod
-    def above(path: str) -> str:
+    def get_parent_path(path: str) -> str:
         """Return the path of a place's parent."""
         return path.rstrip("/").rpartition("/")[0] + "/"
 
-    def called(self, text: str, kinds: tuple[str, ...] = ()) -> Place | None:
+    def find_place_by_name(self, text: str, kinds: tuple[str, ...] = ()) -> Place | None:
         """Find a place by code, path, name or its committee's name; return None if none or several match."""
         key = name_key(text.strip("/") + "/") if "/" in text else name_key(text)
-        found = self._called(key, kinds)
+        found = self._list_places_named(key, kinds)
         if not found and (short := _COMMITTEE.sub("", key)) != key:
-            found = [place for place in self._called(short, tuple(COMMUNITIES)) if not kinds or place.kind in kinds]
+            found = [
+                place
+                for place in self._list_places_named(short, tuple(COMMUNITIES))
+                if not kinds or place.kind in kinds
+            ]
         return found[0] if len(found) == 1 else None
 
-    def _called(self, key: str, kinds: tuple[str, ...]) -> list[Place]:
+    def _list_places_named(self, key: str, kinds: tuple[str, ...]) -> list[Place]:
         for ending in ("", "社区", "村", "街道"):  # 桂花新村 is 桂花新村社区, also where a compound bears that name
             found = [place for place in self._named.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
             if found:
                 return found
         return []
 
-    def community(self, text: str, field: str) -> Place:
+    def get_community(self, text: str, field: str) -> Place:
         """Return the community or village that a text names.
 
         Raises
@@ -97,7 +101,7 @@ class Atlas:
         Wrong
             There is none of that name.
         """
-        place = self.called(text, tuple(COMMUNITIES))
+        place = self.find_place_by_name(text, tuple(COMMUNITIES))
         if place is None:
             raise Wrong(field, _("没有“%(text)s”这个社区（村）。") % {"text": text[:40]})
         return place
@@ -109,11 +113,11 @@ class Atlas:
 
     def note_entrance(self, community: Place, text: str) -> None:
         """Remember a door's entrance (单元), so that 3-1-201 and 3-2-201 are not both resolved to 3-201."""
-        houses, written = self._meant(community, text)
+        houses, written = self._match_address(community, text)
         if written and written.unit and len(houses) == 1 and (door := self._doors.get((houses[0].path, written.door))):
             self._entrances[door.path].add(written.unit)
 
-    def home(self, community: Place, text: str, field: str) -> Home:
+    def resolve_address(self, community: Place, text: str, field: str) -> Home:
         """Resolve an address to a door or building; the door may still have to be created.
 
         Raises
@@ -121,7 +125,7 @@ class Atlas:
         Wrong
             No address, no such building, or several fit.
         """
-        houses, written = self._meant(community, text)
+        houses, written = self._match_address(community, text)
         if written is None:
             raise Wrong(field, _("看不懂门牌“%(text)s”。请像 3-201 这样写。") % {"text": text[:40]})
         if not houses and (community.path, written.building) in self._buildings:
@@ -143,7 +147,9 @@ class Atlas:
     def _plan_place(self, parent: Place, kind: Kind, name: str, code: str) -> Place:
         if parent.path not in self._children:
             below = (one for one in self.by_path.values() if one.kind != Kind.DOOR and one.path != parent.path)
-            self._children[parent.path] = {one.code: one for one in below if self.above(one.path) == parent.path}
+            self._children[parent.path] = {
+                one.code: one for one in below if self.get_parent_path(one.path) == parent.path
+            }
         children = self._children[parent.path]
         for one in children.values():
             if (one.kind == Kind.BUILDING) == (kind == Kind.BUILDING) and one.name_key == name_key(name):
@@ -155,7 +161,7 @@ class Atlas:
         children[code] = self.by_path[place.path] = place
         return place
 
-    def list_planned(self, homes: Iterable[Home]) -> list[Place]:
+    def list_planned_places(self, homes: Iterable[Home]) -> list[Place]:
         """List the unsaved estates and buildings that contain the given homes, parents first."""
         paths = {path for home in homes if home.place.pk is None for path in prefixes(home.place.path)}
         return [self.by_path[path] for path in sorted(paths) if self.by_path[path].pk is None]
@@ -164,9 +170,9 @@ class Atlas:
         """Return whether a community has any registered building."""
         return any(path == community.path for path, _code in self._buildings)
 
-    def find_houses(self, community: Place, text: str) -> list[Place]:
+    def find_buildings(self, community: Place, text: str) -> list[Place]:
         """Return the registered buildings that an address may refer to."""
-        return self._meant(community, text)[0]
+        return self._match_address(community, text)[0]
 
     def _find_door(self, house: Place, written: address.Address, field: str) -> Home:
         if not written.door:
@@ -181,13 +187,17 @@ class Atlas:
             raise Wrong(field, _("%(house)s有几个 %(n)s，请写明单元。") % {"house": house.name, "n": written.door})
         return Home(near[0], entrance=written.unit) if near else Home(house, written)
 
-    def _meant(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:
+    def _match_address(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:
         """Return the buildings that an address may refer to and its parts, parsed as in `places.queries`."""
         written = address.parse(text)
         houses = self._buildings.get((community.path, written.building), []) if written else []
         if written and written.compound:
-            houses = [house for house in houses if address.lies_in(written.compound, self._above(house))]
-            exact = [one for one in houses if written.compound.endswith(self.by_path[self.above(one.path)].name_key)]
+            houses = [house for house in houses if address.lies_in(written.compound, self._list_ancestor_names(house))]
+            exact = [
+                one
+                for one in houses
+                if written.compound.endswith(self.by_path[self.get_parent_path(one.path)].name_key)
+            ]
             houses = exact or houses
         if houses:
             return [house for house in houses if address.is_same_kind(text, house.name)] or houses, written
@@ -195,8 +205,8 @@ class Atlas:
         if named:
             return [named], address.Address(named.code)
         house = self._houses.get((community.path, written.compound)) if written else None
-        return ([house], written.in_house(house.code)) if written and house else ([], written)
+        return ([house], written.reinterpret_as_named_building(house.code)) if written and house else ([], written)
 
-    def _above(self, house: Place) -> list[str]:
+    def _list_ancestor_names(self, house: Place) -> list[str]:
         places = [self.by_path[path] for path in prefixes(house.path)[:-1]]
         return [name for place in places for name in (place.name_key, name_key(place.name_en))]

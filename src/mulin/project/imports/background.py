@@ -53,7 +53,12 @@ def run(work: Work) -> None:
             raise Refusal(_("还有问题没有回答：%(question)s") % {"question": draft.open_questions[0].text})
         if "source" not in work.cursor:
             _check(work, kind, draft)
-            _begin(work, staged, by, memory.recall(kind.code, sheet.head, by).updated(sheet.head, columns, draft))
+            _begin(
+                work,
+                staged,
+                by,
+                memory.recall(kind.code, sheet.head, by).with_latest_choices(sheet.head, columns, draft),
+            )
         _write(work, kind, draft)
     _end(work)
     if not staging.problems_of(upload):
@@ -71,7 +76,7 @@ def _asker(work: Work, kind: Kind) -> Viewer:
 def _check(work: Work, kind: Kind, draft: Draft) -> None:
     """Validate the whole list before any row is written, and store the problems with the upload."""
 
-    def alive(done: int, _of: int) -> None:
+    def send_heartbeat(done: int, _of: int) -> None:
         if done % BEAT == 0:
             # An empty step is the job's sign of life during a long validation.
             with work.step():
@@ -82,7 +87,7 @@ def _check(work: Work, kind: Kind, draft: Draft) -> None:
     sheet, problems = draft.sheet, []
     if kind.batch and not kind.partly:  # the others are checked when they are written
         job = kind.make(by=draft.by, now=work.now(), community=draft.community)
-        problems = job.check(sheet, draft.mapped, alive).problems
+        problems = job.check(sheet, draft.mapped, send_heartbeat).problems
     staging.set_problems(work.facts["upload"], problems)
     if sheet.lines and len({one.line for one in problems}) == len(sheet.lines):
         raise Refusal(_("每一行都要改，什么都还没有存。"))
@@ -120,7 +125,7 @@ def _write(work: Work, kind: Kind, draft: Draft) -> None:
     known = staging.problems_of(upload)
     for start in range(work.cursor.get("row", 0), rows, size):
         end = min(start + size, rows)
-        part = sheet.part(start, end)
+        part = sheet.slice_rows(start, end)
         here = {line.number for line in part.lines}
         told = {name: work.told.get(name, 0) for name in TELLS}
         with work.step(done=end, size=rows, row=end):
@@ -142,7 +147,7 @@ def _write(work: Work, kind: Kind, draft: Draft) -> None:
                 "same": plan.same,
                 "left_out": len({one.line for one in plan.problems}),
             }
-            work.tell(**{name: told[name] + found[name] for name in TELLS})
+            work.report_counters(**{name: told[name] + found[name] for name in TELLS})
             known = sorted([*(one for one in known if one.line not in here), *plan.problems], key=lambda one: one.line)
             staging.set_problems(upload, known)
 

@@ -56,14 +56,14 @@ class BooksImport:
         ended = copies.filter(state__in=ENDINGS).values_list("home", "item__key", "state").annotate(Count("pk"))
         self._ended = Counter({(home, key, state): count for home, key, state, count in ended})
         self._listed_before, self._changing = set(self._there), []
-        self._row_numbers = self._find_foreign_numbers(sheet, mapped)
-        plan = walk(sheet, BOOKS, mapped, self._take, progress)
+        self._row_numbers = self._find_false_barcodes(sheet, mapped)
+        plan = walk(sheet, BOOKS, mapped, self._plan_book_row, progress)
         if self._row_numbers:
             said = _("“%(column)s”只是这份表的行号，没有当作条码。这些书会得到新的条码，过后打印标签。")
             plan.notes.append(said % {"column": sheet.head[mapped["barcode"]]})
         return plan
 
-    def _find_foreign_numbers(self, sheet: Sheet, mapped: Mapped) -> set[str]:
+    def _find_false_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
         """Return barcode values that are only row numbers from 1: too short, or already used by other books."""
         lines = reversed(sheet.lines) if "barcode" in mapped else ()  # of two rows with one number, the first has it
         cells = ((line.cells[mapped["barcode"]], line.cells[mapped["title"]]) for line in lines)
@@ -76,7 +76,7 @@ class BooksImport:
         stored = {code: name_key(title) for (home, code), (title, _line) in known if code in numbers and home in homes}
         return numbers if {"1", "2"} <= numbers or compare_names(titles, stored).is_another_list else set()
 
-    def _station(self, text: str) -> Station:
+    def _get_lending_station(self, text: str) -> Station:
         if text:
             found = [one for one in self._stations if name_key(one.facility.name) == name_key(text)]
         else:
@@ -88,39 +88,39 @@ class BooksImport:
             raise Wrong("station", said % {"names": names})
         return found[0]
 
-    def _take(self, row: Row) -> str:
+    def _plan_book_row(self, row: Row) -> str:
         facts = Facts(
-            title=row.read("title", "", _title, row.text("title")),
-            author=row.read("author", "", _short, row.text("author"), 120),
-            publisher=row.read("publisher", "", _short, row.text("publisher"), 120),
-            year=row.read("year", None, codes.year, row.text("year")),
-            isbn=row.read("isbn", "", codes.need_isbn, row.text("isbn")),
-            call_number=row.read("call_number", "", classes.call_number, row.text("call_number")),
+            title=row.parse_field("title", "", _title, row.text("title")),
+            author=row.parse_field("author", "", _short, row.text("author"), 120),
+            publisher=row.parse_field("publisher", "", _short, row.text("publisher"), 120),
+            year=row.parse_field("year", None, codes.year, row.text("year")),
+            isbn=row.parse_field("isbn", "", codes.need_isbn, row.text("isbn")),
+            call_number=row.parse_field("call_number", "", classes.call_number, row.text("call_number")),
         )
         label = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
-        code = row.read("barcode", "", codes.barcode, label)
-        count = row.read("count", 1, _count, row.text("count"))
-        station = row.read("station", None, self._station, tidy(row.text("station")))
+        code = row.parse_field("barcode", "", codes.barcode, label)
+        count = row.parse_field("count", 1, _count, row.text("count"))
+        station = row.parse_field("station", None, self._get_lending_station, tidy(row.text("station")))
         if row.faults or station is None:
             return ""
         if code and code != facts.isbn:  # some lists call the ISBN the barcode
             if count != 1:
                 raise Wrong("count", _("一个条码只能登记一件。有好几件，条码请空着。"))
-            return self._one(Line(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row)
+            return self._plan_barcoded_copy(Line(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row)
         if row.text(ENDED):
-            return self._take_ended(Line(facts, station, state=row.text(ENDED)), count, row)
-        known = (station.pk, facts.key(station))
+            return self._plan_ended_copies(Line(facts, station, state=row.text(ENDED)), count, row)
+        known = (station.pk, facts.compute_key(station))
         new = max(0, count - self._there[known])
         self._there[known] -= count - new
         self._lines += [Line(facts, station)] * new
         return "new" if new else "same"
 
-    def _take_ended(self, line: Line, count: int, row: Row) -> str:
+    def _plan_ended_copies(self, line: Line, count: int, row: Row) -> str:
         """Plan a row of copies without barcodes that are lost, withdrawn or broken."""
         if count > 1 and _SOME.search(row.text(ENDED_WORDS)):
             said = _("“%(text)s”说的是其中几册。请把这几册另写一行。")
             raise Wrong("count", said % {"text": row.text(ENDED_WORDS)[:20]})
-        known = (line.station.pk, line.facts.key(line.station))
+        known = (line.station.pk, line.facts.compute_key(line.station))
         if known not in self._listed_before:
             self._lines += [line] * count
             return "new"
@@ -130,18 +130,18 @@ class BooksImport:
         self._there[known] = max(0, self._there[known] - count)
         return "same"
 
-    def _end_copy(self, line: Line, row: Row) -> str:
+    def _plan_copy_state_change(self, line: Line, row: Row) -> str:
         """Plan the change of an existing copy to lost, withdrawn or broken."""
         copy = Copy.objects.filter(home=line.station, barcode=line.barcode).select_related("home").earliest("pk")
         if copy.state == line.state:
             return "same"
         if copy.state == Copy.State.TRAVELLING or copy.loans.filter(state__in=LIVE).exists():
             raise Wrong("barcode", _("这一册借出去了、留给了别人或者在书箱里。请在“借和还”里办。"))
-        row.change(line.facts.title, line.barcode, copy.get_state_display(), Copy.State(line.state).label)
+        row.note_change(line.facts.title, line.barcode, copy.get_state_display(), Copy.State(line.state).label)
         self._changing.append((copy, line.state))
         return "changed"
 
-    def _one(self, line: Line, row: Row) -> str:
+    def _plan_barcoded_copy(self, line: Line, row: Row) -> str:
         known = (line.station.pk, line.barcode)
         title, earlier = self._labelled.get(known, ("", 0))
         if earlier:
@@ -150,19 +150,19 @@ class BooksImport:
             raise Wrong("barcode", _("这个条码已经是《%(title)s》的。") % {"title": title})
         self._labelled[known] = (line.facts.title, row.line)
         if title:
-            counted = (line.station.pk, line.facts.key(line.station))
+            counted = (line.station.pk, line.facts.compute_key(line.station))
             self._there[counted] = max(0, self._there[counted] - 1)
-            return self._end_copy(line, row) if row.text(ENDED) else "same"
+            return self._plan_copy_state_change(line, row) if row.text(ENDED) else "same"
         self._lines.append(line)
         return "new"
 
     def write(self, journal: Journal) -> None:
         """Save the validated book copies, all or none."""
-        journal.changing(Copy, [copy.pk for copy, _state in self._changing])
+        journal.track_changes(Copy, [copy.pk for copy, _state in self._changing])
         for copy, state in self._changing:
             change_copy(copy=copy, state=state, barcode=copy.barcode, by=self._by, now=self._now)
         items, copies = add_many(lines=self._lines, by=self._by, now=self._now, imported=True)
-        journal.made([*items, *copies])
+        journal.track_created([*items, *copies])
 
 
 def _short(text: str, most: int) -> str:

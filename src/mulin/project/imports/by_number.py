@@ -19,8 +19,8 @@ def find_meant(residents: Residents, further: FurtherFacts, row: Row, said: Said
     ]
     if holders:
         nearest = max(holders, key=lambda one: (one.name == said.name, one.path == said.path, not _is_away(one, said)))
-        return _confirm(nearest, residents.name(nearest), said, gone=gone)
-    answer = residents.meant(said, gone=gone)
+        return _confirm(nearest, residents.get_display_name(nearest), said, gone=gone)
+    answer = residents.match_row(said, gone=gone)
     # A resident registered under a different number is never the row's person, however well the rest fits.
     if answer.person and further.has_another_number(row, answer.person.pk):
         if said.same is False or answer.person.pk < 0:
@@ -28,7 +28,7 @@ def find_meant(residents: Residents, further: FurtherFacts, row: Row, said: Said
         text = _(
             "和%(name)s已经登记的身份证号不一样。是另一位，在“同一位”这一列写“不是”；号码登记错了，请到本人的档案里更正。"
         )
-        raise Wrong("id_card", text % {"name": residents.name(answer.person)})
+        raise Wrong("id_card", text % {"name": residents.get_display_name(answer.person)})
     possible = tuple(one for one in answer.ask if not further.has_another_number(row, one.pk))
     return Answer(answer.person, possible, answer.why if possible else None)
 

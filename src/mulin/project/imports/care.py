@@ -61,7 +61,7 @@ class Words:
         self._codes |= {_key(str(code)): code for code in codes}
         self._codes |= {_key(name): code for name, code in _ALSO.items() if code in codes}
 
-    def one(self, text: str) -> Any:
+    def parse_choice(self, text: str) -> Any:
         """Return the code of the choice that a text names.
 
         Raises
@@ -75,13 +75,13 @@ class Words:
             raise Wrong(self._field, _("没有“%(text)s”；可以写：%(names)s。") % said)
         return found
 
-    def several(self, text: str) -> list[Any]:
+    def parse_choices(self, text: str) -> list[Any]:
         """Return the codes of all choices in a text, in any order; a label may itself contain a separator."""
         found: list[Any] = []
         words = _APART.sub(" ", text).split()
         while words:
             longest = next((n for n in range(len(words), 1, -1) if _key(" ".join(words[:n])) in self._codes), 1)
-            found.append(self.one(" ".join(words[:longest])))
+            found.append(self.parse_choice(" ".join(words[:longest])))
             del words[:longest]
         return found
 
@@ -105,15 +105,15 @@ class _Listed(ABC):
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Validate every row and return the import plan, with all problems found."""
         self._rows, self._taken, self._ending = [], set(), []
-        self._residents = Residents(self._reader.survey(sheet, mapped))
-        return walk(sheet, self.fields, mapped, self._take_row, progress)
+        self._residents = Residents(self._reader.scan_whole_list(sheet, mapped))
+        return walk(sheet, self.fields, mapped, self._plan_care_row, progress)
 
-    def _take_row(self, row: Row) -> str:
+    def _plan_care_row(self, row: Row) -> str:
         if not row.text(ENDED):
             return self._take(row)
         for code in row.faults.keys() - {one.code for one in PEOPLE}:  # only who she is matters now
             del row.faults[code]
-        person = self._person(row)
+        person = self._find_row_resident(row)
         if person is None or not self._is_current(person):
             return "same"
         if Pair.objects.filter(**{self.pair_side: person}, state__in=OPEN).exists():
@@ -121,37 +121,37 @@ class _Listed(ABC):
         # Ending a helper deletes the photo, which undoing the import could not bring back.
         if Helper.objects.filter(person=person).exclude(photo=None).exists() and self.fields is HELPERS:
             raise Wrong("name", _("这一位放了照片，结束以后照片找不回来。请在“帮扶”里办。"))
-        row.change(person.name, _("帮扶"), "", _("结束了"))
+        row.note_change(person.name, _("帮扶"), "", _("结束了"))
         self._taken.add(person.pk)
         self._ending.append(person)
         return "changed"
 
-    def _person(self, row: Row) -> Person | None:
-        someone = self._reader.read(row)
+    def _find_row_resident(self, row: Row) -> Person | None:
+        someone = self._reader.parse_person(row)
         if someone is None:
             return None
-        answer = self._residents.meant(someone.said, gone=bool(row.text(ENDED)))
+        answer = self._residents.match_row(someone.said, gone=bool(row.text(ENDED)))
         if answer.ask:
-            asked = self._residents.question(answer, someone.name, self._reader)
+            asked = self._residents.format_match_question(answer, someone.name, self._reader)
             raise Wrong("door" if answer.why == Why.SEVERAL else "name", asked)
         person = self._living.get(answer.person.pk) if answer.person else None
         if person is None and row.text(ENDED):
             return None
         if person is None:
             raise Wrong("name", _("没有登记这位居民。请先登记，或者核对名字和门牌。"))
-        self._reader.need(person.place_path)
+        self._reader.require_edit_at(person.place_path)
         if person.pk in self._taken:
             raise Wrong("name", _("和前面一行重复了。"))
         return person
 
-    def _keep(self, person: Person, said: Any) -> None:
+    def _queue_row(self, person: Person, said: Any) -> None:
         self._rows.append((person, said))
         self._taken.add(person.pk)
 
-    def _codes(self, row: Row, name: str) -> list[Any]:
-        return row.read(name, [], self._words[name].several, row.text(name))
+    def _parse_choice_cell(self, row: Row, name: str) -> list[Any]:
+        return row.parse_field(name, [], self._words[name].parse_choices, row.text(name))
 
-    def _listed(self) -> list[int]:
+    def _list_affected_person_ids(self) -> list[int]:
         return [person.pk for person in (*self._ending, *(person for person, _said in self._rows))]
 
     @abstractmethod
@@ -186,28 +186,30 @@ class HelpersImport(_Listed):
         return person.pk in self._helpers
 
     def _take(self, row: Row) -> str:
-        person = row.read("name", None, self._person, row)
-        kind = row.read("kind", "", self._words["kind"].one, row.text("kind") or "volunteer")
-        capacity = row.read("capacity", 1, self._words["capacity"].one, row.text("capacity") or "1")
-        skills, slots, dialects = (self._codes(row, name) for name in ("skills", "slots", "dialects"))
-        sex = row.read("sex", "", self._words["sex"].one, row.text("sex")) if row.text("sex") else ""
-        until = row.read("trained_until", self._today, typed.day, row.text("trained_until"))
+        person = row.parse_field("name", None, self._find_row_resident, row)
+        kind = row.parse_field("kind", "", self._words["kind"].parse_choice, row.text("kind") or "volunteer")
+        capacity = row.parse_field("capacity", 1, self._words["capacity"].parse_choice, row.text("capacity") or "1")
+        skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
+        sex = row.parse_field("sex", "", self._words["sex"].parse_choice, row.text("sex")) if row.text("sex") else ""
+        until = row.parse_field("trained_until", self._today, typed.day, row.text("trained_until"))
         if row.faults or person is None:
             return ""
         said = Offer(kind, until, capacity, skills, dialects, slots, sex)
-        row.read("trained_until", None, needing.check_offer, person, said, self._today)
+        row.parse_field("trained_until", None, needing.check_offer, person, said, self._today)
         before = self._helpers.get(person.pk)
         if before and _same(before, said):
             return "same"
-        self._keep(person, said)
+        self._queue_row(person, said)
         return "changed" if before else "new"
 
     def write(self, journal: Journal) -> None:
         """Enrol or update the validated helpers, and end those marked as having left."""
-        journal.changing(Helper, Helper.objects.filter(person__in=self._listed()).values_list("pk", flat=True))
+        journal.track_changes(
+            Helper, Helper.objects.filter(person__in=self._list_affected_person_ids()).values_list("pk", flat=True)
+        )
         for person in self._ending:
             leaving.leave(helper=self._helpers[person.pk], by=self._by, now=self._now)
-        journal.made(needing.enlist_many(listed=self._rows, by=self._by, now=self._now))
+        journal.track_created(needing.enlist_many(listed=self._rows, by=self._by, now=self._now))
 
 
 def _same(row: Helper, said: Offer) -> bool:
@@ -232,14 +234,14 @@ class HomesImport(_Listed):
         return person.pk in self._standing
 
     def _take(self, row: Row) -> str:
-        person = row.read("name", None, self._person, row)
-        risk = row.read("risk", 1, self._words["risk"].one, row.text("risk"))
-        every = row.read("every", 7, self._words["every"].one, row.text("every"))
-        needs, tips, slots = (self._codes(row, name) for name in ("needs", "tips", "slots"))
+        person = row.parse_field("name", None, self._find_row_resident, row)
+        risk = row.parse_field("risk", 1, self._words["risk"].parse_choice, row.text("risk"))
+        every = row.parse_field("every", 7, self._words["every"].parse_choice, row.text("every"))
+        needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
         until = self._today + HALF
         if row.text("expires_on"):
-            until = row.read("expires_on", until, typed.day, row.text("expires_on"))
-        row.read("agreed", None, _signed, row.text("agreed"))
+            until = row.parse_field("expires_on", until, typed.day, row.text("expires_on"))
+        row.parse_field("agreed", None, _signed, row.text("agreed"))
         if row.faults or person is None:
             return ""
         said = Needed(needs, risk, every, until, tips, slots)
@@ -247,17 +249,17 @@ class HomesImport(_Listed):
         facts = [join(needs, NEEDS), risk, every, join(tips, TIPS), join(slots, SLOTS)]
         if before and before[:-1] == facts and (before[-1] == until or not row.text("expires_on")):
             return "same"
-        row.read("expires_on", None, needing.check_needed, person, said, self._today)
-        self._keep(person, said)
+        row.parse_field("expires_on", None, needing.check_needed, person, said, self._today)
+        self._queue_row(person, said)
         return "changed" if before else "new"
 
     def write(self, journal: Journal) -> None:
         """Save the validated needs assessments, and end those marked as ended."""
-        standing = Assessment.objects.filter(person__in=self._listed(), ended_at=None)
-        journal.changing(Assessment, standing.values_list("pk", flat=True))
+        standing = Assessment.objects.filter(person__in=self._list_affected_person_ids(), ended_at=None)
+        journal.track_changes(Assessment, standing.values_list("pk", flat=True))
         for person in self._ending:
             leaving.needs_nobody(person=person, by=self._by, now=self._now)
-        journal.made(needing.assess_many(listed=self._rows, wording=str(WORDING), by=self._by, now=self._now))
+        journal.track_created(needing.assess_many(listed=self._rows, wording=str(WORDING), by=self._by, now=self._now))
 
 
 def _signed(text: str) -> None:

@@ -55,10 +55,12 @@ class ContractsImport(BooksListImport):
         self.ended = set(ended.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
         return super().check(sheet, mapped, progress)
 
-    def _term(self, row: Row) -> tuple[date, date]:
+    def _read_contract_dates(self, row: Row) -> tuple[date, date]:
         """Read a contract's first and last day, from separate columns or from one cell that holds both."""
         if row.text("term") and not (row.text("starts_on") and row.text("ends_on")):
-            first, last = row.read("term", (date.min, date.min), _read_term, row.text("term"), row.text("starts_on"))
+            first, last = row.parse_field(
+                "term", (date.min, date.min), _read_term, row.text("term"), row.text("starts_on")
+            )
             if "term" not in row.faults:
                 row.values["term"] = wording.span(first, last)
                 for code, day in (("starts_on", first), ("ends_on", last)):
@@ -70,27 +72,27 @@ class ContractsImport(BooksListImport):
                 row.faults.setdefault(code if code in self.heads else "term", _("不能空着。"))
         return read_if_filled(row, "starts_on", date.min, self.day), read_if_filled(row, "ends_on", date.min, self.day)
 
-    def _end(self, row: Row, one: Contract) -> None:
+    def _mark_contract_ended(self, row: Row, one: Contract) -> None:
         """Mark a contract as ended; without an end date, one whose term still runs is recorded as dropped."""
         one.why = ENDED
         if row.text("ended_on"):
-            last = row.read("ends_on", one.ends_on, self.day, row.text("ended_on"))
+            last = row.parse_field("ends_on", one.ends_on, self.day, row.text("ended_on"))
             row.values["ends_on"] = one.ends_on = min(last, one.ends_on)
         elif one.ends_on > self.today:
             one.state, row.values["ends_on"] = Contract.State.DROPPED, _("已经结束，不收租金")
 
-    def _contract(self, row: Row) -> Contract:
+    def _build_contract(self, row: Row) -> Contract:
         households = read_if_filled(row, "ground", False, words.households)
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if households else _("租赁")
         rise, years, rise_fen = read_if_filled(row, "rise", (0, 1, 0), _read_rise, self.heads.get("rise", ""))
-        starts_on, ends_on = self._term(row)
+        starts_on, ends_on = self._read_contract_dates(row)
         if not (households or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能空着。"))
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if households else Contract.Ground.BEFORE,
-            code=row.read("code", "", clean_text, row.text("code"), 40),
-            tenant=row.read("tenant", "", clean_text, row.text("tenant"), 80),
+            code=row.parse_field("code", "", clean_text, row.text("code"), 40),
+            tenant=row.parse_field("tenant", "", clean_text, row.text("tenant"), 80),
             starts_on=starts_on,
             ends_on=ends_on,
             signed_on=read_if_filled(row, "signed_on", None, self.day),
@@ -109,12 +111,14 @@ class ContractsImport(BooksListImport):
         if books not in self.lists:
             self.lists[books] = assets.Inventory(books), contracts.Lettings(books, self.today)
         inventory, lettings = self.lists[books]
-        let: list[Asset] = row.read("assets", [], _find_assets, row.text("assets"), row.text("asset_names"), inventory)
-        one = self._contract(row)
+        let: list[Asset] = row.parse_field(
+            "assets", [], _find_assets, row.text("assets"), row.text("asset_names"), inventory
+        )
+        one = self._build_contract(row)
         through = read_if_filled(row, "paid_through", None, self.day)
         arrears = read_if_filled(row, "arrears", 0, measures.fen, row.text(unit_code("arrears")))
         if row.text("ended") and not row.faults:
-            self._end(row, one)
+            self._mark_contract_ended(row, one)
         if row.faults:
             return ""
         key = (let[0].pk, one.tenant, one.starts_on, one.ends_on, one.yearly)
@@ -133,16 +137,16 @@ class ContractsImport(BooksListImport):
                 need(same and all(there in lettings.of[a.pk] for a in let), said % {"number": there.thread.number})
                 return "same"
         if one.ground == Contract.Ground.BEFORE and one.starts_on < one.ends_on:
-            one.counts_from = row.read("paid_through", None, contracts.counted_from, one, through, self.today)
+            one.counts_from = row.parse_field("paid_through", None, contracts.counted_from, one, through, self.today)
         if arrears and not row.faults:
             need(
                 one.counts_from and one.state != Contract.State.DROPPED,
                 _("有欠租的合同要写清哪天解除，家庭承包不记欠租。"),
             )
-            one.arrears = row.read("arrears", 0, contracts.find_older_arrears, one, arrears, self.today)
+            one.arrears = row.parse_field("arrears", 0, contracts.find_older_arrears, one, arrears, self.today)
             row.values["arrears"] = arrears
         if not row.faults:
-            lettings.admit(one, let)
+            lettings.validate_and_reserve(one, let)
             self.rows[books].append((one, let))
             self.ended |= {key} if one.state == Contract.State.DROPPED else set()
         return "new"
@@ -150,7 +154,7 @@ class ContractsImport(BooksListImport):
     def write(self, journal: Journal) -> None:
         """Save the validated contracts."""
         for books, rows in self.rows.items():
-            journal.made(contracts.write(books=books, contracts=rows, by=self.by, now=self.now))
+            journal.track_created(contracts.write(books=books, contracts=rows, by=self.by, now=self.now))
 
 
 def _read_term(text: str, starts_on: str) -> tuple[date, date]:
@@ -179,7 +183,7 @@ def _find_assets(text: str, names: str, inventory: assets.Inventory) -> list[Ass
     )
     found: list[Asset] = []
     for code, name in pairs:
-        called = inventory.called(name) if code.isdecimal() or inventory.coded(code)[1:] else []
+        called = inventory.list_by_name(name) if code.isdecimal() or inventory.list_by_code(code)[1:] else []
         called = [asset for asset in called if name_key(asset.code) == name_key(code)] or called
         found += called if len(called) == 1 else _let(code, inventory) if code.strip() else []
     return list(dict.fromkeys(found))
@@ -187,9 +191,9 @@ def _find_assets(text: str, names: str, inventory: assets.Inventory) -> list[Ass
 
 def _let(text: str, inventory: assets.Inventory) -> list[Asset]:
     try:
-        return [inventory.named(tidy(text))]  # a name may have a comma in it
+        return [inventory.get_by_code_or_name(tidy(text))]  # a name may have a comma in it
     except Refusal:
         parts: Iterable[str] = filter(None, map(tidy, re.split(r"[、,，;；+\n]", text)))
-        if found := list(dict.fromkeys(map(inventory.named, parts))):
+        if found := list(dict.fromkeys(map(inventory.get_by_code_or_name, parts))):
             return found
         raise

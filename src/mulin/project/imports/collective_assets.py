@@ -45,7 +45,7 @@ def read_inventory_form(draft: Draft) -> None:
         for line in draft.sheet.lines:
             ticked = {use for column, use in uses.items() if line.cells[column].text.lower() not in _UNTICKED}
             draft.set_text(line.number, "state", "、".join(sorted(ticked)))
-        draft.mark_read(*uses)
+        draft.mark_columns_read(*uses)
     columns = [column for column, key in enumerate(keys) if key in _COUNT_OR_AREA]
     if "area" not in draft.mapped and columns:
         _choose_area_column(draft, columns)
@@ -64,17 +64,20 @@ def _choose_area_column(draft: Draft, columns: list[int]) -> None:
         preselected=str(columns[0]) if alike else "",
         evidence="" if alike else _("这几列的数不一样。"),
     )
-    if (answer := draft.ask(question)).isdecimal():
+    if (answer := draft.ask_question(question)).isdecimal():
         draft.mapped["area"] = int(answer)
 
 
 def _counts_things(draft: Draft, line: Line) -> bool:
     """Return whether a figure in the quantity-or-area column (数量或建筑面积) is a count of items."""
-    text = draft.row_text(line, "area")
+    text = draft.get_row_text(line, "area")
     if typed.find_area_unit(text):
         return False
     with suppress(Refusal):
-        return text == "1" or words.kind(draft.row_text(line, "kind"), draft.row_text(line, "name")) not in _HAVE_AREA
+        return (
+            text == "1"
+            or words.kind(draft.get_row_text(line, "kind"), draft.get_row_text(line, "name")) not in _HAVE_AREA
+        )
     return False
 
 
@@ -101,53 +104,53 @@ class Matching:
         self._by_both: dict[tuple[str, str], list[Asset]] = defaultdict(list)
         for asset in (one for one in self.inventory.rows if one.code):
             self._by_both[name_key(asset.code), name_key(asset.name)].append(asset)
-        self._unmoved = {asset.pk for row in rows for asset in self._exact(row)}
-        self._mostly_known = 2 * sum(bool(self.inventory.called(row.name)) for row in rows) > len(rows)
+        self._unmoved = {asset.pk for row in rows for asset in self._find_exact_matches(row)}
+        self._mostly_known = 2 * sum(bool(self.inventory.list_by_name(row.name)) for row in rows) > len(rows)
 
-    def _exact(self, row: Listed) -> list[Asset]:
+    def _find_exact_matches(self, row: Listed) -> list[Asset]:
         return self._by_both.get((name_key(row.code), name_key(row.name)), [])
 
-    def _renumbered(self, row: Listed) -> list[Asset]:
+    def _find_renumbered_assets(self, row: Listed) -> list[Asset]:
         """Return same-named assets that had no number, or had another before the form's rows shifted."""
-        taken = bool(self.inventory.coded(row.code))
+        taken = bool(self.inventory.list_by_code(row.code))
         return [
             asset
-            for asset in self.inventory.called(row.name)
+            for asset in self.inventory.list_by_name(row.name)
             if asset.pk not in self._unmoved
             and _may_be_at(asset, row.where)
             and (not asset.code or (self._mostly_known and (taken or name_key(asset.code) in self._codes)))
         ]
 
-    def _replaced(self, row: Listed) -> list[Asset]:
+    def _find_renamed_assets(self, row: Listed) -> list[Asset]:
         """Return the stored assets that have the row's number and a name that appears nowhere in the list."""
-        return [asset for asset in self.inventory.coded(row.code) if name_key(asset.name) not in self._names]
+        return [asset for asset in self.inventory.list_by_code(row.code) if name_key(asset.name) not in self._names]
 
-    def find(self, row: Listed, *, other_list: bool) -> Asset | None:
+    def find_asset(self, row: Listed, *, other_list: bool) -> Asset | None:
         """Return the stored asset that a row refers to, or None for a new asset."""
         if row.code not in self.numbers:
-            return self.inventory.known(row.code, row.name, row.where)
-        exact = self._exact(row)
+            return self.inventory.find_matching_asset(row.code, row.name, row.where)
+        exact = self._find_exact_matches(row)
         found = [asset for asset in exact if _may_be_at(asset, row.where)] or ([] if other_list else exact)
-        found = found or self._renumbered(row) or ([] if other_list else self._replaced(row))
+        found = found or self._find_renumbered_assets(row) or ([] if other_list else self._find_renamed_assets(row))
         need(len(found) < 2, _("叫“%(name)s”的资产不止一项，请写编号。") % {"name": row.name})
         return found[0] if found else None
 
-    def find_clashes(self) -> Iterator[tuple[Listed, Asset]]:
+    def find_number_clashes(self) -> Iterator[tuple[Listed, Asset]]:
         """Yield (row, asset) where a row with a new name has the number of a different stored asset."""
         for row in self.rows:
-            if row.code in self.numbers and not (self._exact(row) or self._renumbered(row)):
-                yield from ((row, asset) for asset in self._replaced(row)[:1])
+            if row.code in self.numbers and not (self._find_exact_matches(row) or self._find_renumbered_assets(row)):
+                yield from ((row, asset) for asset in self._find_renamed_assets(row)[:1])
 
     def looks_like_another_list(self) -> bool:
         """Return whether too few rows have the name that is stored under their number."""
-        return Agreement(len(self._unmoved), sum(1 for _clash in self.find_clashes())).is_another_list
+        return Agreement(len(self._unmoved), sum(1 for _clash in self.find_number_clashes())).is_another_list
 
-    def find_missing(self, *, other_list: bool) -> list[Asset]:
+    def find_unlisted_assets(self, *, other_list: bool) -> list[Asset]:
         """Return the stored assets that no row of the list refers to."""
         meant = set()
         for row in self.rows:
             with suppress(Refusal):  # reported with its row
-                meant.add(self.find(row, other_list=other_list))
+                meant.add(self.find_asset(row, other_list=other_list))
         return [asset for asset in self.inventory.rows if asset not in meant and asset.state != Asset.State.GONE]
 
 
@@ -160,22 +163,24 @@ def _match(sheet: Sheet, text_of: Callable[[Line, str], str], owners: Owners) ->
     for line in sheet.lines:
         with suppress(Wrong):  # reported with its row
             listed = Listed(line.number, *(text_of(line, code) for code in ("code", "name", "where")))
-            rows[owners.find(text_of(line, "owner"))].append(listed)
+            rows[owners.get_owner_books(text_of(line, "owner"))].append(listed)
     return {books: Matching(books, some) for books, some in rows.items()}
 
 
 def ask_about_stored_assets(draft: Draft) -> None:
     """Ask whether the list's row numbers are those of the stored assets, and whether it holds all assets."""
-    matchings = _match(draft.sheet, draft.row_text, Owners(draft.by, draft.community, Atlas(doors=False))).values()
+    matchings = _match(draft.sheet, draft.get_row_text, Owners(draft.by, draft.community, Atlas(doors=False))).values()
     other_list = False
-    if clashes := [clash for one in matchings for clash in one.find_clashes()]:
+    if clashes := [clash for one in matchings for clash in one.find_number_clashes()]:
         another = any(one.looks_like_another_list() for one in matchings)
-        other_list = draft.ask(_question_on_numbers(clashes, another=another)) == OTHER_LIST
-    missing = {one: one.find_missing(other_list=other_list) for one in matchings if not draft.sheet.partial}
+        other_list = draft.ask_question(_question_on_numbers(clashes, another=another)) == OTHER_LIST
+    missing = {one: one.find_unlisted_assets(other_list=other_list) for one in matchings if not draft.sheet.partial}
     if lacking := [asset for some in missing.values() for asset in some]:
         stored = sum(asset.state != Asset.State.GONE for one in missing for asset in one.inventory.rows)
-        shared_numbers = any(one.inventory.coded(asset.code)[1:] for one, some in missing.items() for asset in some)
-        draft.ask(_question_on_extent(lacking, part=other_list or shared_numbers or len(lacking) == stored))
+        shared_numbers = any(
+            one.inventory.list_by_code(asset.code)[1:] for one, some in missing.items() for asset in some
+        )
+        draft.ask_question(_question_on_extent(lacking, part=other_list or shared_numbers or len(lacking) == stored))
 
 
 def _question_on_numbers(clashes: list[tuple[Listed, Asset]], *, another: bool) -> Question:
@@ -215,17 +220,17 @@ class AssetsImport(BooksListImport):
         """Validate every row, and note the stored assets that a complete list no longer contains."""
         answers, fields = sheet.answers or {}, {one.code: one for one in ASSETS}
 
-        def text_of(line: Line, code: str) -> str:
-            return fields[code].cell(line.cells[mapped[code]]).text if code in mapped else ""
+        def get_cell_text(line: Line, code: str) -> str:
+            return fields[code].normalize_cell(line.cells[mapped[code]]).text if code in mapped else ""
 
         self.other_list = answers.get(NUMBERS) == OTHER_LIST
-        self.matchings = _match(sheet, text_of, self.owners)
+        self.matchings = _match(sheet, get_cell_text, self.owners)
         self.strange = {books for books, one in self.matchings.items() if one.looks_like_another_list()}
         self.rows: dict[Books, list[Asset]] = defaultdict(list)
         self.seen: set[object] = set()
         plan = super().check(sheet, mapped, progress)
         self.missing = {
-            books: one.find_missing(other_list=self.other_list)
+            books: one.find_unlisted_assets(other_list=self.other_list)
             for books, one in self.matchings.items()
             if not sheet.partial and answers.get(EXTENT) == WHOLE
         }
@@ -235,10 +240,10 @@ class AssetsImport(BooksListImport):
             plan.notes.append(said % {"n": len(lacking), "names": names})
         return plan
 
-    def _find(self, row: Row, books: Books) -> Asset | None:
+    def _find_stored_asset(self, row: Row, books: Books) -> Asset | None:
         """Return the stored asset that a row refers to, flagging a second row for the same asset as an error."""
         matching, listed = self.matchings[books], Listed(row.line, *map(row.text, ("code", "name", "where")))
-        known = row.read("name", None, lambda: matching.find(listed, other_list=self.other_list))
+        known = row.parse_field("name", None, lambda: matching.find_asset(listed, other_list=self.other_list))
         by_name = name_key(f"{listed.name}@{listed.where}")
         new = (name_key(listed.code), by_name if not listed.code or listed.code in matching.numbers else "")
         mark = known.pk if known else (books.pk, new)
@@ -249,9 +254,9 @@ class AssetsImport(BooksListImport):
 
     def take(self, row: Row, books: Books) -> str:
         """Validate one asset row and queue it for writing; return its outcome."""
-        known = self._find(row, books)
+        known = self._find_stored_asset(row, books)
         said = {
-            code: row.read(code, "", clean_text, row.text(code), most)
+            code: row.parse_field(code, "", clean_text, row.text(code), most)
             for code, most in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40))
         }
         facts = said | {
@@ -280,9 +285,9 @@ class AssetsImport(BooksListImport):
         """Save the validated assets, and flag those missing from the list."""
         for books in self.matchings:
             rows, missing = self.rows[books], self.missing.get(books, [])
-            journal.changing(Asset, [row.pk for row in (*rows, *missing) if row.pk])
+            journal.track_changes(Asset, [row.pk for row in (*rows, *missing) if row.pk])
             assets.list_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
-            journal.made(rows)
+            journal.track_created(rows)
 
 
 def _read_area(text: str, unit: str) -> int:
@@ -301,9 +306,9 @@ def _changed(row: Row, known: Asset, given: dict[str, Any]) -> Asset:
             setattr(after, name, value)
     for field in ASSETS:
         if field.code in given:
-            row.change(known.name, field.label, _shown(known, field.code), _shown(after, field.code))
+            row.note_change(known.name, field.label, _shown(known, field.code), _shown(after, field.code))
     if known.missing_on:
-        row.change(known.name, _("使用情况"), _("会计的新表上没有了"), _("还在，照旧"))
+        row.note_change(known.name, _("使用情况"), _("会计的新表上没有了"), _("还在，照旧"))
         after.missing_on = None
     return after
 

@@ -31,7 +31,7 @@ def clean_text(text: str, most: int) -> str:
 
 def read_if_filled(row: Row, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
     """Parse a cell with `read`; return `otherwise` if the cell is empty or invalid."""
-    return row.read(code, otherwise, read, row.text(code), *more) if row.text(code) else otherwise
+    return row.parse_field(code, otherwise, read, row.text(code), *more) if row.text(code) else otherwise
 
 
 class Owners:
@@ -42,7 +42,7 @@ class Owners:
         self._all = list(Books.objects.select_related("group", "thread").order_by("pk"))
         self._found: dict[str, Books] = {}
 
-    def find(self, text: str) -> Books:
+    def get_owner_books(self, text: str) -> Books:
         """Return the collective's accounts that the text in a row's owner column refers to.
 
         Raises
@@ -51,13 +51,13 @@ class Owners:
             There are none, or several, or the user may not keep them.
         """
         if text not in self._found:
-            self._found[text] = self._search(tidy(text))
+            self._found[text] = self._search_owner_books(tidy(text))
         return self._found[text]
 
-    def _search(self, text: str) -> Books:
+    def _search_owner_books(self, text: str) -> Books:
         found = [one for one in self._all if text and one.group.name_key == name_key(text)]
         if not found:
-            place = self._atlas.called(text) if text else self._community
+            place = self._atlas.find_place_by_name(text) if text else self._community
             found = [one for one in self._all if place and one.place_path.startswith(place.path)]
             if not text and place is None:
                 found = [one for one in self._all if self._by.can(VERB, one.place_path)]
@@ -83,10 +83,10 @@ class BooksListImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Validate every row and return the import plan, with all problems found."""
-        return walk(sheet, self.fields, mapped, self._take, progress)
+        return walk(sheet, self.fields, mapped, self._plan_row_with_owner, progress)
 
-    def _take(self, row: Row) -> str:
-        books = self.owners.find(row.text("owner"))
+    def _plan_row_with_owner(self, row: Row) -> str:
+        books = self.owners.get_owner_books(row.text("owner"))
         row.values["owner"] = books.group.title
         return self.take(row, books)
 

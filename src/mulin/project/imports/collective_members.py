@@ -49,7 +49,7 @@ def _passes_luhn(digits: str) -> bool:
 
 def ask_about_rounded_accounts(draft: Draft) -> None:
     """Ask about bank accounts with only zeros from the 16th digit on, which a spreadsheet may have rounded."""
-    written = {line.number: draft.row_text(line, "account") for line in draft.sheet.lines}
+    written = {line.number: draft.get_row_text(line, "account") for line in draft.sheet.lines}
     long = {line: text for line, text in written.items() if text.isdecimal() and len(text) > KEPT_DIGITS}
     noughts = {line: text for line, text in long.items() if not text[KEPT_DIGITS:].strip("0")}
     # One card in ten ends in one nought of its own.
@@ -66,24 +66,24 @@ def ask_about_rounded_accounts(draft: Draft) -> None:
     question = Question(
         "rounded:account", text % {"n": len(lines), "line": lines[0]}, choices, "back", why, remember=False
     )
-    if draft.ask(question) == "back":
+    if draft.ask_question(question) == "back":
         for line in lines:
-            draft.send_back(line, "account", why)
+            draft.reject_row(line, "account", why)
 
 
 def _is_head(draft: Draft, line: Line) -> bool:
-    named = name_key(draft.row_text(line, "head")) == name_key(draft.row_text(line, "name"))
-    return draft.row_text(line, "relation") in {"户主", "本人", "户代表"} or named
+    named = name_key(draft.get_row_text(line, "head")) == name_key(draft.get_row_text(line, "name"))
+    return draft.get_row_text(line, "relation") in {"户主", "本人", "户代表"} or named
 
 
 def _ask_about_blanks(draft: Draft, code: str, lines: Sequence[Line]) -> bool:
     """Ask whether rows without a household belong to the one above, if no relation column settles it."""
-    filled = [bool(draft.row_text(line, code)) for line in lines]
+    filled = [bool(draft.get_row_text(line, code)) for line in lines]
     if "relation" in draft.mapped or True not in filled or all(filled[filled.index(True) :]):
         return False
     text = _("有些行的“%(column)s”空着。这些人算哪一户？") % {"column": draft.sheet.head[draft.mapped[code]]}
     choices = (("above", _("和上一行是一户")), ("alone", _("各自领自己的")))
-    return draft.ask(Question("blank:household", text, choices, remember=False)) == "above"
+    return draft.ask_question(Question("blank:household", text, choices, remember=False)) == "above"
 
 
 def read_households(draft: Draft) -> None:
@@ -91,14 +91,14 @@ def read_households(draft: Draft) -> None:
     code = next((code for code in ("household", "head", "relation") if code in draft.mapped), None)
     if code is None:
         return
-    lines = [line for line in draft.sheet.lines if not _COLLECTIVE.fullmatch(draft.row_text(line, "name"))]
+    lines = [line for line in draft.sheet.lines if not _COLLECTIVE.fullmatch(draft.get_row_text(line, "name"))]
     above, heads, current, before, team = _ask_about_blanks(draft, code, lines), Counter[str](), "", "", ""
     for line in lines:
-        head, team = _is_head(draft, line), draft.row_text(line, "team") or team
-        written = draft.row_text(line, code) if code != "relation" else ""
-        written = written or (draft.row_text(line, "name") if head else "")
+        head, team = _is_head(draft, line), draft.get_row_text(line, "team") or team
+        written = draft.get_row_text(line, code) if code != "relation" else ""
+        written = written or (draft.get_row_text(line, "name") if head else "")
         if not written:
-            current = current if above or draft.row_text(line, "relation") else ""
+            current = current if above or draft.get_row_text(line, "relation") else ""
         elif code == "household":
             current = f"{team}-{written}" if team else written  # numbers begin anew in each team
         elif written != before or (head and code == "relation"):
@@ -109,11 +109,11 @@ def read_households(draft: Draft) -> None:
 
 
 def _choose_payee(draft: Draft, lines: Sequence[Line]) -> None:
-    living = [line for line in lines if not draft.row_text(line, ENDED)]
-    holders = [line for line in living if draft.row_text(line, "account")]
-    accounts = {draft.row_text(line, "account").replace(" ", "") for line in holders}
-    named = {name_key(draft.row_text(line, "payee")) for line in living} - {""}
-    candidates = [line for line in living if name_key(draft.row_text(line, "name")) in named] if named else holders
+    living = [line for line in lines if not draft.get_row_text(line, ENDED)]
+    holders = [line for line in living if draft.get_row_text(line, "account")]
+    accounts = {draft.get_row_text(line, "account").replace(" ", "") for line in holders}
+    named = {name_key(draft.get_row_text(line, "payee")) for line in living} - {""}
+    candidates = [line for line in living if name_key(draft.get_row_text(line, "name")) in named] if named else holders
     need(sum(_is_head(draft, line) for line in lines) < 2, _("这个户号下有两位户主。是两户的，请写不同的户号。"))
     said = _("这一户写了几个账号或领款人。一户只留一个；各领各的，请不要对应户号、户主和关系这几列。")
     need(len(accounts) < 2 and len(named) < 2, said)
@@ -128,14 +128,14 @@ def choose_payees(draft: Draft) -> None:
     """Give each household one payee and account: the person named, else the account holder, else the head."""
     groups: dict[tuple[str, str], list[Line]] = defaultdict(list)
     for line in draft.sheet.lines:
-        if household := draft.row_text(line, "household"):
-            groups[draft.row_text(line, "owner"), household].append(line)
+        if household := draft.get_row_text(line, "household"):
+            groups[draft.get_row_text(line, "owner"), household].append(line)
     for lines in groups.values():
         try:
             _choose_payee(draft, lines)
         except Refusal as refusal:
             for line in lines:
-                draft.send_back(line.number, "name", str(refusal))
+                draft.reject_row(line.number, "name", str(refusal))
 
 
 def _read_year(text: str) -> int:
@@ -165,21 +165,23 @@ class StakesImport(BooksListImport):
             return None
         home = self.atlas.by_path[community_path(books.place_path)]
         with suppress(Wrong, Refusal):
-            home = self.atlas.community(tidy(row.text("community")), "community") if row.text("community") else home
+            home = self.atlas.get_community(tidy(row.text("community")), "community") if row.text("community") else home
         found = [one for one in self.people.get(name_key(row.text("name")), ()) if one.place_path.startswith(home.path)]
         door = None
         with suppress(Wrong, Refusal):
-            door = self.atlas.home(home, row.text("door"), "door") if found and row.text("door") else None
+            door = self.atlas.resolve_address(home, row.text("door"), "door") if found and row.text("door") else None
         if door:
             row.values["door"], found = door, [one for one in found if one.place_path.startswith(door.path)]
             need(found, _("同名的居民不住在这个门牌。请核对；是另一位的，在姓名后面写“不在册”。"))
         need(len(found) < 2, _("同名的不止一位，请写门牌。"))
         return found[0] if found else None
 
-    def _read_stake(self, row: Row, books: Books) -> Stake:
-        person = row.read("name", None, self._find_resident, row, books)
+    def _build_stake(self, row: Row, books: Books) -> Stake:
+        person = row.parse_field("name", None, self._find_resident, row, books)
         name = (
-            person.name if person else row.read("name", "", clean_name, members.OUTSIDE.sub("", row.text("name")), 120)
+            person.name
+            if person
+            else row.parse_field("name", "", clean_name, members.OUTSIDE.sub("", row.text("name")), 120)
         )
         kind = Stake.Kind.COLLECTIVE if _COLLECTIVE.fullmatch(name) else row.text(ENDED)
         if not person and kind != Stake.Kind.COLLECTIVE:
@@ -191,15 +193,17 @@ class StakesImport(BooksListImport):
             household=read_if_filled(row, "household", "", clean_text, 40),
             payee=bool(row.text(PAID)),
             birth_year=None if person else read_if_filled(row, "birth_year", None, _read_year),
-            shares=row.read("shares", 0, measures.stake, in_unit(row.text("shares"), row.text(unit_code("shares")))),
+            shares=row.parse_field(
+                "shares", 0, measures.stake, in_unit(row.text("shares"), row.text(unit_code("shares")))
+            ),
             starts_on=read_if_filled(row, "starts_on", books.opened_on, self.day),
-            why=row.read("why", "", clean_text, row.text("why"), 120) or "成员名册",
-            account="" if kind else row.read("account", "", members.account_number, row.text("account")),
+            why=row.parse_field("why", "", clean_text, row.text("why"), 120) or "成员名册",
+            account="" if kind else row.parse_field("account", "", members.account_number, row.text("account")),
         )
 
     def take(self, row: Row, books: Books) -> str:
         """Validate one member row and queue it for writing; return its outcome."""
-        stake = self._read_stake(row, books)
+        stake = self._build_stake(row, books)
         if row.faults:
             return ""
         if books not in self.payees:
@@ -207,7 +211,7 @@ class StakesImport(BooksListImport):
         payee = self.payees[books].get(stake.household)
         changed = _("份额或账号和登记的不一样。这两样不能用表格改：请在“成员和份额”里改，本人会得到通知。")
         need(not payee or stake.account in {"", payee.account}, changed)
-        if found := self.rolls.find_same(books, stake):
+        if found := self.rolls.list_same_member_stakes(books, stake):
             there = found[-1]
             need(there.pk, _("和前面一行重复了。是另一位同名的，请写户号，并在姓名后面写“不在册”。"))
             need(not there.ends_on, _("这一位的成员身份已经终止了。要恢复，请在“成员和份额”里登记。"))
@@ -220,7 +224,7 @@ class StakesImport(BooksListImport):
             str(stake.person.uuid) == self.by.person if stake.person else name_key(stake.name) == name_key(self.by.name)
         )
         need(not hers, _("自己的份额和账号要由别人来登记。"))
-        self.rolls.admit(books, stake)
+        self.rolls.validate_new_stake(books, stake)
         self.rows[books].append(stake)
         return "new"
 
@@ -228,4 +232,4 @@ class StakesImport(BooksListImport):
         """Save the validated members and their stakes."""
         for books, rows in self.rows.items():
             members.admit(books=books, rows=rows, by=self.by, now=self.now)
-            journal.made(rows)
+            journal.track_created(rows)

@@ -134,7 +134,7 @@ def _read_rows(draft: Draft, column: int, measure: Measure, bare: Sequence[Line]
         for unit, source in found.items():
             evidence.by_row[line.number] = unit
             if source is not None:
-                draft.mark_read(source)
+                draft.mark_columns_read(source)
             if unit not in evidence.rows_say and source is None:
                 evidence.rows_say[unit] = _("按单元格的数字格式，存的数是%(unit)s。") % {"unit": unit}
             elif unit not in evidence.rows_say and source is not None:
@@ -233,15 +233,15 @@ def ask_for_units(draft: Draft) -> None:
         if not measure.units:
             continue
         own, head = _OWN_UNIT[measure.name], draft.sheet.head[column]
-        texts = ((line, draft.row_text(line, code)) for line in draft.all_lines)
+        texts = ((line, draft.get_row_text(line, code)) for line in draft.all_lines)
         figures = [(line, text) for line, text in texts if _HAS_FIGURE.search(text)]
         bare = [line for line, text in figures if not own.search(text.partition("/")[0])]
         if not bare:
             if figures:
-                draft.tell(_("“%(column)s”这一列每一格都写了单位，照写的读。") % {"column": head})
+                draft.add_note(_("“%(column)s”这一列每一格都写了单位，照写的读。") % {"column": head})
             continue
         evidence = _gather(draft, code, measure, bare)
-        answer = draft.ask(_build_question(draft, column, measure, bare, evidence))
+        answer = draft.ask_question(_build_question(draft, column, measure, bare, evidence))
         unit = answer if answer in measure.units else ""
         if answer == BY_ROW and len(evidence.clear) == 1:
             unit = next(iter(evidence.clear))

@@ -37,7 +37,7 @@ def ask_about_columns(draft: Draft) -> None:
         elif field.personal and "name" in draft.mapped:
             _ask_about_owner(draft, heads, field)
         elif not (field.code == "door" and _ask_about_door(draft, heads, field)) and field.code in draft.mapped:
-            _ask_about_rivals(draft, field, heads.find_named(field, field.keys))
+            _ask_about_rivals(draft, field, heads.find_columns_named(field, field.keys))
 
 
 def _ask(draft: Draft, field: Field, columns: Sequence[int], question: Question) -> None:
@@ -50,7 +50,7 @@ def _ask(draft: Draft, field: Field, columns: Sequence[int], question: Question)
             "example": mask_numbers(example)[:20],
         }
         choices.insert(at, (head[column], label))
-    answer = draft.ask(replace(question, key=f"column:{field.code}", choices=tuple(choices)))
+    answer = draft.ask_question(replace(question, key=f"column:{field.code}", choices=tuple(choices)))
     if answer == NONE:
         draft.mapped.pop(field.code, None)
     elif answer:
@@ -61,12 +61,17 @@ def _find_free(draft: Draft, field: Field, columns: Sequence[int]) -> list[int]:
     """Keep the columns that are not empty and not mapped to another field."""
     taken = {column for code, column in draft.mapped.items() if code != field.code}
     lines = draft.sheet.lines
-    return [one for one in columns if one not in taken and any(field.cell(line.cells[one]).text for line in lines)]
+    return [
+        one for one in columns if one not in taken and any(field.normalize_cell(line.cells[one]).text for line in lines)
+    ]
 
 
 def _differ(draft: Draft, field: Field, chosen: int, other: int) -> bool:
     """Return whether another column adds anything to the chosen one; 1944 and 1944-03-05 count as equal."""
-    pairs = ((field.cell(line.cells[chosen]).text, field.cell(line.cells[other]).text) for line in draft.sheet.lines)
+    pairs = (
+        (field.normalize_cell(line.cells[chosen]).text, field.normalize_cell(line.cells[other]).text)
+        for line in draft.sheet.lines
+    )
     return any(text and text not in mine and not (mine and text.startswith(mine)) for mine, text in pairs)
 
 
@@ -112,7 +117,7 @@ def _ask_about_door(draft: Draft, heads: Heads, field: Field) -> bool:
             _ask(draft, field, former, Question("", text, none, default=NONE))
         return True
     numbers = heads.keys[chosen] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
-    texts = {field.cell(line.cells[chosen]).text for line in draft.sheet.lines} - {""} if numbers else set()
+    texts = {field.normalize_cell(line.cells[chosen]).text for line in draft.sheet.lines} - {""} if numbers else set()
     if not texts or not all(map(str.isdecimal, texts)):
         return False
     text = _("“%(column)s”只有一个数，像是户的编号，不是门牌。门牌读哪一列？") % {"column": head[chosen]}
@@ -123,17 +128,17 @@ def _ask_about_door(draft: Draft, heads: Heads, field: Field) -> bool:
 def _ask_about_owner(draft: Draft, heads: Heads, field: Field) -> None:
     """Map a personal field to the column about the row's person, asking if it may be somebody else's."""
     subject = draft.mapped["name"]
-    owners = heads.find_owners(field, subject)
+    owners = heads.find_column_owners(field, subject)
     taken = {column for code, column in draft.mapped.items() if code != field.code}
     own = [column for column, owner in owners.items() if owner is Owner.OWN and column not in taken]
-    if own and (field.code in draft.mapped or len(heads.find_personal(field, subject)) == 1):
+    if own and (field.code in draft.mapped or len(heads.find_personal_columns(field, subject)) == 1):
         draft.mapped[field.code] = draft.mapped[field.code] if draft.mapped.get(field.code) in own else own[0]
         _ask_about_rivals(draft, field, own)
     elif not own:
         if draft.mapped.get(field.code) in owners:
             del draft.mapped[field.code]
         unsure = _find_free(draft, field, [column for column, owner in owners.items() if owner is not Owner.OTHER])
-        neighbour = heads.people.find_neighbour(unsure[0]) if unsure else None
+        neighbour = heads.people.find_preceding_name_column(unsure[0]) if unsure else None
         if neighbour is not None and not _names_somebody(draft, neighbour):
             draft.mapped[field.code] = unsure[0]  # nobody else stands in any row
         elif unsure:
@@ -142,7 +147,7 @@ def _ask_about_owner(draft: Draft, heads: Heads, field: Field) -> None:
 
 def _build_owner_question(draft: Draft, heads: Heads, field: Field, column: int, owner: Owner) -> Question:
     head, subject = draft.sheet.head, draft.mapped["name"]
-    other = heads.people.find_neighbour(column) or 0
+    other = heads.people.find_preceding_name_column(column) or 0
     facts = {"column": head[column], "subject": head[subject], "other": head[other], "field": field.label}
     text = _("“%(column)s”排在“%(other)s”后面，可能是那一位的。它是“%(subject)s”的%(field)s吗？") % facts
     question = Question("", text, ((NONE, _("不读，是别人的")),))

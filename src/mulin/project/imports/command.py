@@ -141,7 +141,7 @@ def _settle(args: argparse.Namespace, kind: Kind, sheet: Sheet, community: Place
     from mulin.project.imports.plan import missing  # noqa: PLC0415
 
     last = memory.recall(kind.code, sheet.head, SYSTEM)
-    last = (memory.Memory(last.headings) if args.afresh else last).with_returned(sheet)
+    last = (memory.Memory(last.headings) if args.afresh else last).with_returned_columns(sheet)
     columns, answers = _mapped(args, kind.fields, sheet.head, last), console.parse_answers(args.answer)
     if absent := missing(kind.fields, columns):
         _print(sheet.told)
@@ -154,7 +154,7 @@ def _settle(args: argparse.Namespace, kind: Kind, sheet: Sheet, community: Place
         _print([f"没有读的列：{'、'.join(draft.unread_columns)}"])
     _print(console.describe_questions(draft))
     console.require_answers(draft)
-    return draft, last.updated(sheet.head, columns, draft)
+    return draft, last.with_latest_choices(sheet.head, columns, draft)
 
 
 def _run(args: argparse.Namespace) -> int:

@@ -24,14 +24,14 @@ def ask_about_commas(draft: Draft) -> None:
     column = sheet.head.index(sheet.overflow_head)
     fields = {index: code for code, index in draft.mapped.items()}
     chosen = max(fields, default=0) > column  # somebody reads one of the cells behind it as a column of its own
-    answer = APART if chosen else draft.ask(_build_question(draft, lines, column))
+    answer = APART if chosen else draft.ask_question(_build_question(draft, lines, column))
     if answer == APART:
         draft.sheet = split_overflow(sheet)
     else:
         draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *[""] * (len(sheet.head) - column - 1)))
     for line in lines if answer == BACK else ():
         said = _("这一行的格子比列名多，多半是内容里有逗号。请核对每一格是不是在自己的列里。")
-        draft.send_back(line.number, fields.get(column, ""), said)
+        draft.reject_row(line.number, fields.get(column, ""), said)
 
 
 def split_overflow(sheet: Sheet) -> Sheet:

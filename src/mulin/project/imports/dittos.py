@@ -21,15 +21,15 @@ def fill_dittos(draft: Draft) -> None:
     for code in (code for code in ADDRESS if code in draft.mapped):
         above: dict[int, str] = {}  # by the number of the line below
         for line in draft.all_lines:
-            text = draft.row_text(line, code)
+            text = draft.get_row_text(line, code)
             if _DITTO.fullmatch(text):
                 text = "" if draft.sheet.partial else above.get(line.number, "")
                 if text:
                     draft.set_text(line.number, code, text)
                     filled.add(line.number)
                 else:
-                    draft.send_back(line.number, code, _("看不出“同上”指的是哪一行，请写全。"))
+                    draft.reject_row(line.number, code, _("看不出“同上”指的是哪一行，请写全。"))
             above = {line.number + 1: text}
     if filled:
         said = _("%(n)s 行的住址写着“同上”（第一处在第 %(line)s 行），照上一行读。")
-        draft.tell(said % {"n": len(filled), "line": min(filled)})
+        draft.add_note(said % {"n": len(filled), "line": min(filled)})

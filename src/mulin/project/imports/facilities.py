@@ -92,17 +92,17 @@ class FacilitiesImport:
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Validate every row and return the import plan, with all problems found."""
         self._new, self._changed, self._closing, self._seen = [], [], [], set()
-        return walk(sheet, FACILITIES, mapped, self._take, progress)
+        return walk(sheet, FACILITIES, mapped, self._plan_facility_row, progress)
 
-    def _need(self, text: str) -> str:
+    def _parse_facility_category(self, text: str) -> str:
         code = self._needs.get(name_key(text), "")
         if not code:
             said = {"text": text[:40], "names": _("、").join(self._names)}
             raise Wrong("need", _("没有“%(text)s”这一样；可以写：%(names)s。") % said)
         return code
 
-    def _home(self, text: str) -> str:
-        place = self._atlas.called(text) if text else self._community
+    def _resolve_community_path(self, text: str) -> str:
+        place = self._atlas.find_place_by_name(text) if text else self._community
         if place is None or community_path(place.path) not in self._atlas.by_path:
             raise Wrong("community", _("请写在哪个社区。") if not text else _("没有这个社区或村。"))
         path = community_path(place.path)
@@ -112,14 +112,14 @@ class FacilitiesImport:
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
         return path
 
-    def _take(self, row: Row) -> str:
-        name = row.read("name", "", clean_name, row.text("name"))
-        need = row.read("need", "", self._need, row.text("need"))
-        path = row.read("community", "", self._home, tidy(row.text("community")))
-        point = row.read("lat", None, read_point, row.text("lat"), row.text("lon"), self._coordinates)
-        hours = row.read("hours", None, kept, row.text("hours"))
-        phone = row.read("phone", "", phones.clean, row.text("phone"), self._phones)
-        wheels = row.read("step_free", "", _wheels, row.text("step_free"))
+    def _plan_facility_row(self, row: Row) -> str:
+        name = row.parse_field("name", "", clean_name, row.text("name"))
+        need = row.parse_field("need", "", self._parse_facility_category, row.text("need"))
+        path = row.parse_field("community", "", self._resolve_community_path, tidy(row.text("community")))
+        point = row.parse_field("lat", None, read_point, row.text("lat"), row.text("lon"), self._coordinates)
+        hours = row.parse_field("hours", None, kept, row.text("hours"))
+        phone = row.parse_field("phone", "", phones.clean, row.text("phone"), self._phones)
+        wheels = row.parse_field("step_free", "", _wheels, row.text("step_free"))
         if row.faults:
             return ""
         key = path, need, name_key(name)
@@ -128,9 +128,9 @@ class FacilitiesImport:
         self._seen.add(key)
         before = self._known.get(key)
         if row.text(ENDED) and before:
-            row.change(before.name, _("开放时间"), before.hours, _("已经关了"))
+            row.note_change(before.name, _("开放时间"), before.hours, _("已经关了"))
             self._closing.append(before)
-            self._name_dependents(row, before)
+            self._note_dependent_arrangements(row, before)
             return "changed"
         if row.text(ENDED) and key in self._closed:
             return "same"
@@ -158,17 +158,17 @@ class FacilitiesImport:
             return "same"
         self._changed.append((before, said))
         if said.hours != before.hours:
-            self._name_dependents(row, before)
+            self._note_dependent_arrangements(row, before)
         return "changed"
 
     @cached_property
     def _arrangements(self) -> list[watching.Arrangement]:
         return [one for _watch, one in watching.list_arrangements(self._now)]
 
-    def _name_dependents(self, row: Row, facility: Facility) -> None:
+    def _note_dependent_arrangements(self, row: Row, facility: Facility) -> None:
         """Add the arrangements that depend on a facility to the preview."""
         if titles := [one.title for one in self._arrangements if watching.basis_of(facility) in one.rests_on]:
-            row.change(facility.name, _("相关的安排"), _("、").join(dict.fromkeys(titles)), _("办不成的列入待办"))
+            row.note_change(facility.name, _("相关的安排"), _("、").join(dict.fromkeys(titles)), _("办不成的列入待办"))
 
     def write(self, journal: Journal) -> None:
         """Save the validated facilities, all or none."""
@@ -176,12 +176,14 @@ class FacilitiesImport:
         for row in self._new:
             new[row.place_path].append(row)
         with transaction.atomic():
-            journal.changing(Facility, [old.pk for old in (*self._closing, *(old for old, _said in self._changed))])
+            journal.track_changes(
+                Facility, [old.pk for old in (*self._closing, *(old for old, _said in self._changed))]
+            )
             for facility in self._closing:
                 close_facility(facility=facility, by=self._by, now=self._now)
             for path, rows in new.items():
                 read_in(rows=rows, source=SOURCE, place_path=path, by=self._by, now=self._now)
-            journal.made(self._new)
+            journal.track_created(self._new)
             for facility, said in self._changed:
                 change_facility(facility=facility, said=said, by=self._by, now=self._now)
 

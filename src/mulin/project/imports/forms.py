@@ -45,7 +45,7 @@ class MappingForm(forms.Form):
         )
 
     @staticmethod
-    def data_for(wanted: tuple[Field, ...], mapped: Mapped) -> dict[str, str]:
+    def build_form_data(wanted: tuple[Field, ...], mapped: Mapped) -> dict[str, str]:
         """Build the form data that represents a column mapping."""
         return {one.code: str(mapped.get(one.code, "")) for one in wanted}
 

@@ -64,7 +64,7 @@ def take_facilities(request: Request) -> HttpResponse:
     if not (offered and homes):
         return _lead_back(request, _("正在用的地图上，没有还可以取用的设施。图上没有的，请按“新增设施”。"))
 
-    def run(form: TicksForm) -> str:
+    def import_ticked_facilities(form: TicksForm) -> str:
         chosen = [one for one in offered if one.facility.key in form.cleaned_data["ticked"]]
         need(chosen, _("勾的这些已经登记过了。"))
         sheet, now = map_matching.build_sheet(chosen, homes[form.cleaned_data["community"]]), timezone.now()
@@ -87,7 +87,7 @@ def take_facilities(request: Request) -> HttpResponse:
     rows = [(one.facility.key, map_matching.describe_facility(one)) for one in offered]
     action = Action(
         _("取用图上的设施"),
-        run,
+        import_ticked_facilities,
         partial(TicksForm, label=_("勾上在这个社区、现在还开着的"), rows=rows, homes=list(homes.values())),
         note=_("设施信息全部公开，来源写 OpenStreetMap。已经登记的同名设施只补位置。勾错了，可以在“导入记录”里撤销。"),
         button=_("保存"),
@@ -105,7 +105,7 @@ def take_buildings(request: Request) -> HttpResponse:
     if not own:
         return _lead_back(request, _("还没有定位的楼栋里，没有和图上的小区名、楼号对得上的。请用“在地图上定位”。"))
 
-    def run(form: TicksForm) -> None:
+    def place_ticked_buildings(form: TicksForm) -> None:
         chosen = [pair for key, pair in own.items() if key in form.cleaned_data["ticked"]]
         need(chosen, _("勾的这些已经登记过了。"))
         with transaction.atomic():
@@ -119,7 +119,7 @@ def take_buildings(request: Request) -> HttpResponse:
     ]
     action = Action(
         _("取用图上的楼栋位置"),
-        run,
+        place_ticked_buildings,
         partial(TicksForm, label=_("对得上的楼栋"), rows=rows, initial={"ticked": list(own)}),
         note=_("只给还没有定位的楼栋补上位置。不对的，可以到“在地图上定位”里移动或取消。"),
         button=_("保存"),

@@ -36,37 +36,37 @@ class ColumnFinder:
         taken = {*self._taken, *self._draft.mapped.values()}
         return any(name and column not in taken for column, name in enumerate(self._draft.sheet.head))
 
-    def find(self, fact: Fact, *, several: bool = False) -> list[int]:
+    def claim_fact_columns(self, fact: Fact, *, several: bool = False) -> list[int]:
         """Claim a fact's non-empty columns: the likeliest, or with `several` all that are about the row's person."""
         draft = self._draft
         field = Field(fact.key, fact.headings[0], fact.headings, others=RELATIVES, personal=True)
         owners = {
-            column: Owner.UNSURE if owner is Owner.OWN and self._may_be_the_contacts(fact, column) else owner
-            for column, owner in self._heads.find_owners(field, draft.mapped["name"]).items()
+            column: Owner.UNSURE if owner is Owner.OWN and self._may_describe_contact(fact, column) else owner
+            for column, owner in self._heads.find_column_owners(field, draft.mapped["name"]).items()
             if column not in self._taken and any(line.cells[column].text for line in draft.sheet.lines)
         }
         own = [column for column, owner in owners.items() if owner is Owner.OWN]
         if not own:
             unsure = [column for column, owner in owners.items() if owner in {Owner.LIKELY, Owner.UNSURE}][:1]
-            own = [column for column in unsure if self._ask_whose(column, owners[column])]
+            own = [column for column in unsure if self._confirm_column_owner(column, owners[column])]
         found = own if several else own[:1]
         self._taken.update(found)
         return found
 
-    def _may_be_the_contacts(self, fact: Fact, column: int) -> bool:
+    def _may_describe_contact(self, fact: Fact, column: int) -> bool:
         """Return whether a sex or relation column closely follows an emergency contact and may be about them."""
         if fact.key not in {"sex", "relation"} or "户主" in self._heads.keys[column]:
             return False
         near = range(max(self._draft.mapped["name"] + 1, column - 3), column)
         return any(is_contact(role) for at, role in self._heads.people.roles.items() if at in near)
 
-    def _ask_whose(self, column: int, owner: Owner) -> bool:
+    def _confirm_column_owner(self, column: int, owner: Owner) -> bool:
         head = self._draft.sheet.head
         names = {"column": head[column], "subject": head[self._draft.mapped["name"]]}
         text = _("一行里写着几个人。“%(column)s”说的是“%(subject)s”这一位吗？") % names
         choices = ((READ, _("是，照读")), (SKIP, _("不读，是别人的")))
         default = READ if owner is Owner.LIKELY else SKIP
-        return self._draft.ask(Question(f"whose:{head[column]}", text, choices, default=default)) == READ
+        return self._draft.ask_question(Question(f"whose:{head[column]}", text, choices, default=default)) == READ
 
 
 def list_words(draft: Draft, column: int) -> list[str]:
@@ -90,7 +90,7 @@ def ask_about_words(
         word: Question(f"word:{head}:{word}", text % {"column": head, "word": word}, offered, default=SKIP)
         for word in words
     }
-    return {word: answer for word, question in questions.items() if (answer := draft.ask(question)) != SKIP}
+    return {word: answer for word, question in questions.items() if (answer := draft.ask_question(question)) != SKIP}
 
 
 def tell_unread(draft: Draft, column: int, words: Sequence[str]) -> None:
@@ -98,4 +98,4 @@ def tell_unread(draft: Draft, column: int, words: Sequence[str]) -> None:
     if words:
         some = _("、").join(mask_numbers(word)[:LONGEST_WORD] for word in words[:MOST_QUESTIONS])
         said = _("“%(column)s”里有 %(n)s 种写法没有对应的项，不存：%(words)s。")
-        draft.tell(said % {"column": draft.sheet.head[column], "n": len(words), "words": some})
+        draft.add_note(said % {"column": draft.sheet.head[column], "n": len(words), "words": some})

@@ -62,20 +62,20 @@ class FurtherFacts:
         self._shown: dict[str, list[Person]] = defaultdict(list)
         self._facts = {COLUMNS.get(key, key): fact for key, fact in facts.get_facts([*COLUMNS, "birth_date"]).items()}
 
-    def load(self, keys: Collection[int]) -> None:
+    def load_people(self, keys: Collection[int]) -> None:
         """Load people's stored details, unless they are already loaded or the list has none to compare."""
         wanted = [] if self.is_empty else [key for key in keys if key > 0 and key not in self._people]
         for some in in_batches(wanted):
             rows = Person.objects.filter(pk__in=some).only("uuid", "place_path", "birth_year", *PARTICULARS)
             self._people |= {person.pk: person for person in rows}
             for row in IdentityNumber.objects.filter(
-                self._reader.scope(SENSITIVE, "person__place_path"), person__in=some
+                self._reader.build_scope_filter(SENSITIVE, "person__place_path"), person__in=some
             ):
                 self._numbers[row.person_id] = encryption.decrypt(row) or ""
             for mark in Mark.objects.filter(person__in=some).order_by("pk") if self._kinds else ():
                 self._marks[mark.person_id].append(mark)
 
-    def check_once(self, row: Row) -> None:
+    def require_unique_number(self, row: Row) -> None:
         """Refuse an identity number that an earlier row already has."""
         if (number := row.text(NUMBER)) and (first := self._lines.setdefault(number, row.line)) != row.line:
             raise Wrong("id_card", _("身份证号和第 %(line)s 行的一样，请核对。") % {"line": first})
@@ -84,20 +84,20 @@ class FurtherFacts:
         """Return whether the row and the person both have an identity number and the two differ."""
         if not row.text(NUMBER):
             return False
-        self.load([key])
+        self.load_people([key])
         return self._numbers.get(key, "") not in {"", row.text(NUMBER)}
 
-    def compare(self, row: Row, key: int, who: str, path: str) -> News:
+    def compute_detail_changes(self, row: Row, key: int, who: str, path: str) -> News:
         """Return what a row adds to a person's stored details; a negative `key` means a new person."""
         if self.is_empty:
             return News()
-        self.load([key])
+        self.load_people([key])
         person, may = self._people.get(key), self._reader.can(SENSITIVE, path)
         number = row.text(NUMBER) if may and not self._numbers.get(key) else ""
         particulars = tuple(self._compare_particulars(row, person, who, may=may))
         marks = tuple(self._compare_marks(row, person, who, path)) if may else ()
         if number and person:
-            row.change(who, _("身份证号"), "", _("加密保存"))
+            row.note_change(who, _("身份证号"), "", _("加密保存"))
         if number:
             self._numbers[key] = number
         return News(particulars, number, marks)
@@ -127,7 +127,7 @@ class FurtherFacts:
                 self._check_birth_date(row, value)
             if person:
                 fact = self._facts[name]
-                row.change(who, fact.label, old and fact.describe(old), fact.describe(value))
+                row.note_change(who, fact.label, old and fact.describe(old), fact.describe(value))
                 self._shown["ethnicity"] += [person] * bool(old and name == "ethnicity")
             yield name, value
 
@@ -150,7 +150,7 @@ class FurtherFacts:
                 continue
             note_check(mark, kind, self._by, self._today)
             if person:
-                row.change(who, _("标签"), running and _describe(running, kind), _describe(mark, kind))
+                row.note_change(who, _("标签"), running and _describe(running, kind), _describe(mark, kind))
                 self._shown["marks"] += [person] * bool(running)
             yield mark
 
@@ -168,7 +168,7 @@ class FurtherFacts:
             mark.starts_on = None
         return mark
 
-    def log_looks(self) -> None:
+    def log_sensitive_access(self) -> None:
         """Log access to the stored marks and ethnicity that the preview may show as previous values."""
         for field, people in self._shown.items():
             admit(people[:FIRST_CHANGES], field=field, purpose=PURPOSE, viewer=self._by, now=self._now)

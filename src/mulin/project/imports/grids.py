@@ -30,7 +30,7 @@ def read_grids(draft: Draft) -> None:
     """Give each import row the name of its management grid; a bare number 1 becomes 第1网格."""
     if "name" not in draft.mapped:
         return
-    for column in ColumnFinder(draft).find(facts.get_facts([GRID])[GRID]):
+    for column in ColumnFinder(draft).claim_fact_columns(facts.get_facts([GRID])[GRID]):
         words = [word for word in list_words(draft, column) if word.lower() not in NO_GRID]
         unread = [word for word in words if len(word) > LONGEST_NAME or mask_numbers(word) != word]
         homes = sorted(communities().values_list("name", flat=True), key=len, reverse=True)
@@ -39,11 +39,11 @@ def read_grids(draft: Draft) -> None:
         for line in draft.sheet.lines:
             if name := names.get(line.cells[column].text, ""):
                 draft.set_text(line.number, GRID, name)
-        draft.show(column, _("网格"), partial(_get_name, names))
+        draft.add_preview_column(column, _("网格"), partial(_get_name, names))
         if some := list(dict.fromkeys(names.values())):
             said = _("按“%(column)s”把楼栋和门牌划入网格，还没有的网格会新建：%(names)s。没有门牌的行不划。")
             named = _("、").join(some[:MOST_NAMED]) + "…" * (len(some) > MOST_NAMED)
-            draft.tell(said % {"column": draft.sheet.head[column], "names": named})
+            draft.add_note(said % {"column": draft.sheet.head[column], "names": named})
 
 
 def _get_name(names: dict[str, str], word: str) -> str:
@@ -70,7 +70,7 @@ class ListedGrids:
         self._pending: tuple[str, str] | None = None
 
     def check(self, row: Row, who: str, path: str, *, gone: bool) -> None:
-        """Refuse a second grid for one door; the row counts only after `accept`, and not if the person has left."""
+        """Refuse a second grid for one door; the row counts only after `accept_row_grid`, and not if the person has left."""
         name, self._pending = row.text(GRID), None
         if not name or gone or path == community_path(path):
             return
@@ -81,26 +81,26 @@ class ListedGrids:
             )
         self._pending = who, path
 
-    def accept(self, row: Row, outcome: str) -> str:
+    def accept_row_grid(self, row: Row, outcome: str) -> str:
         """Record an accepted row's grid; a new grid turns an otherwise unchanged row into a changed one."""
         pending, self._pending = self._pending, None
         if pending is None or not outcome or row.faults:
             return outcome
         (who, path), name = pending, row.text(GRID)
         self._homes.setdefault(path, (name, row.line))
-        grid = self._known.find(path)
+        grid = self._known.find_grid(path)
         if grid and grid.name_key == build_grid_key(name):
             return outcome
         self._news.add(community_path(path))
         if grid or outcome != "new":
-            row.change(who, _("网格"), grid and name_grid(grid), name)
+            row.note_change(who, _("网格"), grid and name_grid(grid), name)
         return "changed" if outcome == "same" else outcome
 
     def write(self, journal: Journal, *, by: Viewer) -> None:
         """Save the grids and their homes; the doors must already exist."""
         if names := {path: name for path, (name, _line) in self._homes.items() if community_path(path) in self._news}:
             done = assign_listed_homes(names=names, by=by)
-            journal.made(done.grids)
-            journal.made(GridPlace.objects.bulk_create(done.links))
-            journal.changing(GridPlace, [link.pk for link in done.moved])
+            journal.track_created(done.grids)
+            journal.track_created(GridPlace.objects.bulk_create(done.links))
+            journal.track_changes(GridPlace, [link.pk for link in done.moved])
             GridPlace.objects.bulk_update(done.moved, ["grid"])

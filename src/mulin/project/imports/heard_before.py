@@ -159,14 +159,14 @@ class Earlier(NamedTuple):
     confidential: bool = False
 
     @classmethod
-    def in_list(cls, one: Message, called: str) -> Earlier:
+    def from_import_row(cls, one: Message, called: str) -> Earlier:
         """Build a known message from an earlier row of the same import."""
         return cls(
             called, ticket(one.number), one.key, one.minute, one.said, due=one.due, confidential=one.confidential
         )
 
     @classmethod
-    def in_register(cls, voice: Voice) -> Earlier:
+    def from_voice(cls, voice: Voice) -> Earlier:
         """Build a known message from a stored report; one heard at its recording time counts as undated."""
         own = voice.source_key.removeprefix(OLD) if voice.source_key.startswith(OLD) else ""
         number = voice.ticket or ("" if _HASH.fullmatch(own) else ticket(own))
@@ -175,7 +175,7 @@ class Earlier(NamedTuple):
         known = cls(voice.thread.number, number, voice.source_key, heard, words, voice.state == Voice.State.WAITING)
         return known._replace(due=voice.ticket_due_at, confidential=voice.confidential)
 
-    def compared(self, one: Message) -> Outcome:
+    def compare_message(self, one: Message) -> Outcome:
         """Return whether an imported message is this one, this one with changed text, or a different one."""
         known, said = self.words in {None, one.said, letters(one.nameless_words)}, ticket(one.number)
         undated = self.heard is None or one.minute is None
@@ -197,7 +197,7 @@ def numbered(number: str) -> Earlier | None:
         return None
     rows = Voice.objects.filter(thread__number=known).exclude(state=Voice.State.MISTAKE)
     voice = rows.select_related("thread", "words").first()
-    return Earlier.in_register(voice) if voice else None
+    return Earlier.from_voice(voice) if voice else None
 
 
 def in_register(one: Message) -> Iterable[Earlier]:
@@ -208,4 +208,4 @@ def in_register(one: Message) -> Iterable[Earlier]:
     # an earlier version took the number of the row where the list has a ticket too: only moment and words tell
     which |= Q(heard_at__gte=since, heard_at__lt=until, channel=Channel.IMPORT, source_key__startswith=OLD)
     rows = Voice.objects.filter(which).select_related("thread", "words")
-    return [Earlier.in_register(voice) for voice in rows if voice.state != Voice.State.MISTAKE]
+    return [Earlier.from_voice(voice) for voice in rows if voice.state != Voice.State.MISTAKE]

@@ -54,7 +54,7 @@ def begin(
 def add(source: Import, plan: Plan, journal: Journal) -> None:
     """Record the rows that a batch of an import created and changed; call it in the batch's transaction."""
     ends = [source.place_path] if source.place_path else []  # the first and the last path: what they share, all share
-    wrote = journal.wrote()
+    wrote = journal.list_written_rows()
     while some := list(islice(wrote, CHUNK)):
         paths = [*ends, *(one.path for one in some)]
         ends = [min(paths), max(paths)]

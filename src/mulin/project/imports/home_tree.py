@@ -43,7 +43,7 @@ def plan_homes(draft: Draft) -> None:
     _ask_about_sheet_name(draft, atlas)
     if draft.community and not _may_create(draft, draft.community) and not atlas.has_buildings(draft.community):
         said = _("%(place)s还没有楼栋。请社区书记或街道办来导入这份名单，楼栋会照住址一起建好。")
-        draft.tell(said % {"place": draft.community.title})
+        draft.add_note(said % {"place": draft.community.title})
     for community, homes in _read_unknown_homes(draft, atlas).items():
         _CommunityTree(draft, atlas, community, homes).plan()
 
@@ -56,8 +56,8 @@ def _find_communities(draft: Draft, atlas: Atlas) -> None:
     """Give each row without a community the one that its address names in full."""
     names = [place.name for place in atlas.by_path.values() if place.kind in COMMUNITIES]
     for line in draft.sheet.lines if draft.community is None else ():
-        if not draft.row_text(line, "community"):
-            text = draft.row_text(line, "door")
+        if not draft.get_row_text(line, "community"):
+            text = draft.get_row_text(line, "door")
             found = [name for name in names if name in text]
             longest = max(found, key=len, default="")
             if found and all(name in longest for name in found):
@@ -67,14 +67,17 @@ def _find_communities(draft: Draft, atlas: Atlas) -> None:
 def _ask_about_sheet_name(draft: Draft, atlas: Atlas) -> None:
     """Ask whether a sheet named after an estate applies to its rows that name no estate."""
     name = tidy(draft.sheet.name)
-    if "compound" in draft.mapped or not _ESTATE.fullmatch(name) or atlas.called(name, COMMUNITIES):
+    if "compound" in draft.mapped or not _ESTATE.fullmatch(name) or atlas.find_place_by_name(name, COMMUNITIES):
         return
-    doors = {line.number: address.parse(draft.row_text(line, "door")) for line in draft.sheet.lines}
+    doors = {line.number: address.parse(draft.get_row_text(line, "door")) for line in draft.sheet.lines}
     bare = [line for line, door in doors.items() if "building" in draft.mapped or (door and not door.compound)]
     if not bare:
         return
     text = _("工作表叫“%(name)s”。没有写小区的行，都是这个小区的吗？") % {"name": name}
-    if draft.ask(Question(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no")) == "yes":
+    if (
+        draft.ask_question(Question(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no"))
+        == "yes"
+    ):
         for line in bare:
             draft.set_text(line, "compound", name)
 
@@ -83,7 +86,7 @@ def _read_unknown_homes(draft: Draft, atlas: Atlas) -> dict[Place, Homes]:
     found: dict[Place, Homes] = defaultdict(dict)
     read: dict[tuple[str, ...], tuple[Place | None, ListedHome | None]] = {}
     for line in draft.sheet.lines:
-        cells = tuple(draft.row_text(line, code) for code in ADDRESS)
+        cells = tuple(draft.get_row_text(line, code) for code in ADDRESS)
         if cells not in read:
             read[cells] = None, None
             with suppress(Wrong):  # reported when the row is checked
@@ -96,17 +99,17 @@ def _read_unknown_homes(draft: Draft, atlas: Atlas) -> dict[Place, Homes]:
 
 def _read_address(draft: Draft, atlas: Atlas, row: Row) -> tuple[Place | None, ListedHome | None]:
     named = row.text("community")
-    community = atlas.community(named, "community") if named else draft.community
+    community = atlas.get_community(named, "community") if named else draft.community
     if community is None or community.kind not in COMMUNITIES or not _may_create(draft, community):
         return None, None
     if row.text("building").isdecimal():
         is_group = GROUP in head_key(draft.sheet.head[draft.mapped["building"]]).replace("楼栋或组", "")
         row.texts["building"] += GROUP if is_group else "" if row.text("door") else "幢"
     text = join_door(row)
-    houses = atlas.find_houses(community, text)
+    houses = atlas.find_buildings(community, text)
     if len(houses) == 1 and _is_meant(atlas, houses[0], text):
         return None, None
-    home = read_home(text, [atlas.by_path[atlas.above(community.path)].name, community.name])
+    home = read_home(text, [atlas.by_path[atlas.get_parent_path(community.path)].name, community.name])
     if home is None or len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) >= LONGEST_CODE:
         return None, None
     if len(houses) > 1 and not (home.estate or home.house):  # the check asks her to name the estate
@@ -119,7 +122,7 @@ def _read_address(draft: Draft, atlas: Atlas, row: Row) -> tuple[Place | None, L
 
 def _is_meant(atlas: Atlas, house: Place, text: str) -> bool:
     """Return whether a single matching building is certain: 3组 is not 3幢, and 桂花园 need not be 桂花园二期."""
-    written, above = address.parse(text), atlas.by_path[atlas.above(house.path)]
+    written, above = address.parse(text), atlas.by_path[atlas.get_parent_path(house.path)]
     part = _PART.search(above.name_key) if above.kind not in COMMUNITIES else None
     leaves_out_part = bool(part and written and written.compound and part[0] not in written.compound)
     return address.is_same_kind(text, house.name) and not leaves_out_part
@@ -135,16 +138,16 @@ class _CommunityTree:
         self._buildings: dict[tuple[str, str], str] = {}  # names, by estate and by number or name
         for one in below:
             if one.kind == Kind.BUILDING:
-                estate = self._estates.get(atlas.above(one.path), "")
+                estate = self._estates.get(atlas.get_parent_path(one.path), "")
                 self._buildings[estate, one.code] = self._buildings[estate, one.name_key] = one.name
 
     def plan(self) -> None:
         """Ask about the community's new estates and buildings, and apply the answers to the rows."""
-        self._join_spellings()
-        self._find_estates()
-        names = self._name_buildings()
+        self._unify_estate_names()
+        self._ask_about_missing_estates()
+        names = self._choose_building_names()
         new = {key: name for key, name in names.items() if key not in self._buildings}
-        creates = bool(new) and self._ask_to_create(new)
+        creates = bool(new) and self._ask_to_create_buildings(new)
         entrances = {(_get_key(home), home.door) for home in self._homes.values() if home.unit}
         planned: dict[tuple[str, str], list[ListedHome]] = defaultdict(list)
         for line, home in self._homes.items():
@@ -153,20 +156,20 @@ class _CommunityTree:
                 continue
             if home.word and not address.is_same_kind(f"1{home.word}", name):
                 said = _("这里的 %(n)s 已经是“%(name)s”。是另一处，请在前面写上小区或自然村的名字。")
-                self._draft.send_back(line, "door", said % {"n": home.number, "name": name})
+                self._draft.reject_row(line, "door", said % {"n": home.number, "name": name})
             elif not home.unit and (key, home.door) in entrances and key in new:
                 said = _("名单里%(house)s的 %(n)s 别的行写了单元，这一行没有。请写明单元。")
-                self._draft.send_back(line, "door", said % {"house": name, "n": home.door})
+                self._draft.reject_row(line, "door", said % {"house": name, "n": home.door})
             else:
                 self._draft.set_text(line, PLANNED, json.dumps([home.estate, home.number, name, home.unit, home.door]))
                 planned[key].append(home)
-        self._show(names, {key: homes for key, homes in planned.items() if key in new})
+        self._add_tree_to_preview(names, {key: homes for key, homes in planned.items() if key in new})
 
-    def _ask(self, name: str, text: str, choices: list[tuple[str, str]], **more: str) -> str:
+    def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **more: str) -> str:
         said = _("%(place)s：%(text)s") % {"place": self._community.title, "text": text}
-        return self._draft.ask(Question(f"{name}:{self._community.code}", said, tuple(choices), **more))  # type: ignore[arg-type]
+        return self._draft.ask_question(Question(f"{name}:{self._community.code}", said, tuple(choices), **more))  # type: ignore[arg-type]
 
-    def _join_spellings(self) -> None:
+    def _unify_estate_names(self) -> None:
         """Give each estate one name: the registered one, or else the most frequent spelling."""
         listed = [name for name, _n in Counter(home.estate for home in self._homes.values()).most_common() if name]
         known = list(self._estates.values())
@@ -181,14 +184,17 @@ class _CommunityTree:
                 text = _("“%(one)s”和“%(other)s”是同一个地方吗？") % {"one": names[first], "other": names[second]}
                 choices = [("same", _("是，都算“%(name)s”") % {"name": names[first]}), ("other", _("不是，是两个地方"))]
                 pair = "|".join(sorted((first, second)))
-                if self._ask(f"same:{pair}", text, choices, default="other" if self._buildings else "") == "same":
+                if (
+                    self._ask_for_community(f"same:{pair}", text, choices, default="other" if self._buildings else "")
+                    == "same"
+                ):
                     names[second] = names[first]
         for line, home in self._homes.items():
             if home.estate:
                 estate = home.estate if home.estate in known else names[build_estate_key(home.estate)]
                 self._homes[line] = home._replace(estate=estate)
 
-    def _find_estates(self) -> None:
+    def _ask_about_missing_estates(self) -> None:
         """Ask which estate the rows without one belong to, if other rows do name an estate."""
         having: dict[tuple[bool, str], set[str]] = defaultdict(set)
         for home in self._homes.values():
@@ -205,7 +211,7 @@ class _CommunityTree:
             choices = [(name, name) for name in estates] + [(NONE, _("都不在，直接记在社区（村）下面"))] * (
                 not is_taken
             )
-            answer = self._ask(
+            answer = self._ask_for_community(
                 f"estate:{'|'.join(estates)}:{int(is_taken)}",
                 text % {"n": len(lines), "line": lines[0]},
                 [*choices, (BACK, _("退回这些行"))],
@@ -214,11 +220,11 @@ class _CommunityTree:
             for line in lines:
                 if answer == BACK:
                     del self._homes[line]
-                    self._draft.send_back(line, "door", _("请在门牌前面写上小区或自然村的名字。"))
+                    self._draft.reject_row(line, "door", _("请在门牌前面写上小区或自然村的名字。"))
                 elif answer != NONE:
                     self._homes[line] = self._homes[line]._replace(estate=answer)
 
-    def _name_buildings(self) -> dict[tuple[str, str], str]:
+    def _choose_building_names(self) -> dict[tuple[str, str], str]:
         """Name each building as registered or as most rows do; a bare 3-12 may mean a building or a village group."""
         words: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
         flats = set()
@@ -235,12 +241,13 @@ class _CommunityTree:
             else:
                 text = _("像 3-12 这样的门牌，前面的数是组还是楼？")
                 is_group = (
-                    self._ask("word", text, [("group", "3组12号"), ("block", "3幢12")], default="group") == "group"
+                    self._ask_for_community("word", text, [("group", "3组12号"), ("block", "3幢12")], default="group")
+                    == "group"
                 )
                 names[key] = key[1] + (GROUP if is_group else "幢")
         return names
 
-    def _ask_to_create(self, new: dict[tuple[str, str], str]) -> bool:
+    def _ask_to_create_buildings(self, new: dict[tuple[str, str], str]) -> bool:
         some = [estate + name for (estate, _number), name in new.items()]
         named = _("、").join(sorted(some, key=as_walked)[:MOST_NAMED]) + "…" * (len(some) > MOST_NAMED)
         text = _("%(place)s还没有这些楼栋（组、路），要照名单新建吗？%(names)s")
@@ -251,9 +258,11 @@ class _CommunityTree:
             preselected=BACK if self._buildings else "create",
             remember=False,
         )
-        return self._draft.ask(question) == "create"
+        return self._draft.ask_question(question) == "create"
 
-    def _show(self, names: dict[tuple[str, str], str], planned: dict[tuple[str, str], list[ListedHome]]) -> None:
+    def _add_tree_to_preview(
+        self, names: dict[tuple[str, str], str], planned: dict[tuple[str, str], list[ListedHome]]
+    ) -> None:
         by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)
         for key in sorted(planned, key=lambda key: (key[0], as_walked(key[1]))):
             homes = planned[key]

@@ -29,7 +29,7 @@ def find_handover_column(head: tuple[str, ...]) -> int | None:
 def mark_handover_read(draft: Draft) -> None:
     """Keep the hand-over column out of the preview's list of unread columns."""
     if (column := find_handover_column(draft.sheet.head)) is not None:
-        draft.mark_read(column)
+        draft.mark_columns_read(column)
 
 
 def read_handover(text: str) -> datetime | None:

@@ -84,18 +84,18 @@ class Journal:
         self._before: dict[type[Model], dict[int, tuple[Any, ...]]] = {}
         self._made: dict[type[Model], dict[int, None]] = {}
 
-    def changing(self, model: type[Model], keys: Iterable[int]) -> None:
+    def track_changes(self, model: type[Model], keys: Iterable[int]) -> None:
         """Remember the current values of rows that are about to be changed."""
         known = self._before.setdefault(model, {})
         known.update((pk, values) for pk, _path, values in stand(model, [key for key in keys if key not in known]))
 
-    def made(self, rows: Iterable[Model]) -> None:
+    def track_created(self, rows: Iterable[Model]) -> None:
         """Record rows as newly created, except those already tracked as changing."""
         for row in rows:
             if row.pk not in self._before.get(type(row), {}):
                 self._made.setdefault(type(row), {})[row.pk] = None
 
-    def wrote(self) -> Iterator[Wrote]:
+    def list_written_rows(self) -> Iterator[Wrote]:
         """Yield every created or changed row in its current state; call it after all writes."""
         for model, keys in self._made.items():
             for pk, path, values in stand(model, keys):

@@ -172,11 +172,11 @@ def meant(kind: Kind, head: tuple[str, ...]) -> Kind | None:
     """Return a different import type if the headings clearly fit it better than the chosen one."""
     found = {code: guess(one.fields, head) for code, one in KINDS.items()}
 
-    def fit(one: Kind) -> int:
+    def count_matched_fields(one: Kind) -> int:
         return len(found[one.code]) if not missing(one.fields, found[one.code]) else 0
 
-    best = max(KINDS.values(), key=fit)
-    return best if fit(best) > max(fit(kind), len(found[kind.code])) else None
+    best = max(KINDS.values(), key=count_matched_fields)
+    return best if count_matched_fields(best) > max(count_matched_fields(kind), len(found[kind.code])) else None
 
 
 def ask_questions(
@@ -192,7 +192,9 @@ def ask_questions(
     """Run an import type's question steps over a list; return the draft to be validated and written."""
     draft = Draft(sheet, kind.fields, mapped, by=by, community=community, given=given, remembered=remembered)
     first = [ask_about_commas, *([set_totals_apart] if kind.code in OF_THINGS else []), ask_about_columns]
-    draft.run((*first, *kind.steps, state_words.BY_KIND[kind.code].ask, *kind.last_steps, *COMMON_STEPS))
+    draft.run_steps(
+        (*first, *kind.steps, state_words.BY_KIND[kind.code].ask_about_status_words, *kind.last_steps, *COMMON_STEPS)
+    )
     return draft
 
 

@@ -125,7 +125,7 @@ class LoginsImport:
             if username in self._people:
                 self._people[username].roles.add((role, path))
         self._wanted, self._closing = [], {}
-        plan = walk(sheet, LOGINS, mapped, self._take, progress)
+        plan = walk(sheet, LOGINS, mapped, self._plan_account_row, progress)
         wide = Counter(
             role_name(role)
             for _who, roles, at in self._wanted
@@ -137,20 +137,22 @@ class LoginsImport:
             plan.notes.append(_("这些角色管全街道，请再看一眼：%(roles)s。") % {"roles": told})
         return plan
 
-    def _take(self, row: Row) -> str:
-        name = row.read("name", "", clean_name, row.text("name"), 120)
-        roles: list[str] = row.read("role", [], _roles, row.text("role"))
-        typed = row.read("username", "", username_of, row.text("username")) if row.text("username") else ""
-        at = row.read("community", None, self._unit if UNIT in roles else self._place, row, roles)
+    def _plan_account_row(self, row: Row) -> str:
+        name = row.parse_field("name", "", clean_name, row.text("name"), 120)
+        roles: list[str] = row.parse_field("role", [], _roles, row.text("role"))
+        typed = row.parse_field("username", "", username_of, row.text("username")) if row.text("username") else ""
+        at = row.parse_field(
+            "community", None, self._resolve_unit if UNIT in roles else self._resolve_workplace, row, roles
+        )
         if row.faults or at is None:
             return ""
-        who = self._known(name, typed, at, ended=bool(row.text(ENDED)))
+        who = self._find_existing_account(name, typed, at, ended=bool(row.text(ENDED)))
         # The user needs the permission both at the new workplace and at the account's current one.
         paths = [_path(at), *([_path(who.home)] if who and who.home else [])]
         if self._by.ref != SYSTEM.ref and not all(self._by.can("access.manage", path) for path in paths):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": at.title})
         if row.text(ENDED):
-            return self._take_ended(row, who)
+            return self._plan_account_disabling(row, who)
         outcome = "changed" if who and who.login else "new"
         adding = [role for role in roles if role != UNIT and not (who and (role, _path(at)) in who.roles)]
         if who is not None and not adding:
@@ -161,10 +163,10 @@ class LoginsImport:
         who.roles |= {(role, _path(at)) for role in adding}
         self._wanted.append((who, adding, at))
         given = _("、").join(role_names()[role] for role in adding or roles)
-        row.change(name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": given, "place": at.title})
+        row.note_change(name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": given, "place": at.title})
         return outcome
 
-    def _take_ended(self, row: Row, who: _Person | None) -> str:
+    def _plan_account_disabling(self, row: Row, who: _Person | None) -> str:
         """Queue an account for disabling; refuse administrators and accounts outside the user's scope."""
         if who is None or who.login is None or not who.login.is_active or who.login.pk in self._closing:
             return "same"
@@ -173,11 +175,11 @@ class LoginsImport:
         )
         if not manages_all or any(role == "steward" for role, _path in who.roles):
             raise Wrong("name", _("这个登录不能用名单停用，请到它的页面上办。"))
-        row.change(who.name, _("登录名"), who.username, _("停用了"))
+        row.note_change(who.name, _("登录名"), who.username, _("停用了"))
         self._closing[who.login.pk] = who.login
         return "changed"
 
-    def _known(self, name: str, typed: str, at: Place | Group, *, ended: bool) -> _Person | None:
+    def _find_existing_account(self, name: str, typed: str, at: Place | Group, *, ended: bool) -> _Person | None:
         """Find an account by username, or else by name and workplace, so that namesakes are never confused."""
         if typed:
             who = self._people.get(typed)
@@ -194,11 +196,11 @@ class LoginsImport:
             raise Wrong("username", _("这个登录已经停用了。"))
         return who
 
-    def _named(self, text: str) -> list[Group]:
+    def _find_groups_by_name(self, text: str) -> list[Group]:
         key = name_key(text)
         return [one for one in self._groups if key and key in {one.name_key, name_key(one.key), name_key(one.name_en)}]
 
-    def _place(self, row: Row, roles: list[str]) -> Place:
+    def _resolve_workplace(self, row: Row, roles: list[str]) -> Place:
         """Resolve a row's community or sub-district, which may be named by its committee or in the unit column."""
         text = row.text("community") or row.text("group")
         streets = [place for place in self._atlas.by_path.values() if place.kind == Kind.STREET]
@@ -208,14 +210,16 @@ class LoginsImport:
             return streets[0]
         if not text:
             raise Wrong("community", _("请写在哪个社区。"))
-        bodies = {one.place for one in self._named(text) if one.kind in OWN_BODIES}
-        found = self._atlas.called(text, (Kind.STREET, *COMMUNITIES)) or (bodies.pop() if len(bodies) == 1 else None)
-        return found or self._atlas.community(text, "community")
+        bodies = {one.place for one in self._find_groups_by_name(text) if one.kind in OWN_BODIES}
+        found = self._atlas.find_place_by_name(text, (Kind.STREET, *COMMUNITIES)) or (
+            bodies.pop() if len(bodies) == 1 else None
+        )
+        return found or self._atlas.get_community(text, "community")
 
-    def _unit(self, row: Row, _roles: list[str]) -> Group:
-        found = [one for one in self._named(row.text("group") or row.text("community")) if one.answers]
+    def _resolve_unit(self, row: Row, _roles: list[str]) -> Group:
+        found = [one for one in self._find_groups_by_name(row.text("group") or row.text("community")) if one.answers]
         if len(found) > 1 and row.text("group") and row.text("community"):
-            here = self._atlas.community(row.text("community"), "community")
+            here = self._atlas.get_community(row.text("community"), "community")
             found = [one for one in found if one.place_path.startswith(here.path)]
         if len(found) != 1:
             raise Wrong("group", _("请写一家登记过、承接事项的单位；几家同名的，再写上在哪个社区。"))
@@ -225,18 +229,18 @@ class LoginsImport:
         """Create and disable the accounts and grant their roles; passwords are printed afterwards."""
         by, now, grants = self._by, self._now, []
         with writing(by=by, now=now):
-            journal.changing(Login, self._closing)
+            journal.track_changes(Login, self._closing)
             for login in self._closing.values():
                 actions.disable_login(login, by=by, now=now)
             for who, roles, at in self._wanted:
                 if who.login is None:
-                    who.login = self._open(who, at)
-                    journal.made([who.login])
+                    who.login = self._create_account(who, at)
+                    journal.track_created([who.login])
                 if isinstance(at, Place):
                     grants += [actions.grant_role(who.login, role=role, place=at, by=by, now=now) for role in roles]
-        journal.made(grants)
+        journal.track_created(grants)
 
-    def _open(self, who: _Person, at: Place | Group) -> Login:
+    def _create_account(self, who: _Person, at: Place | Group) -> Login:
         name, by, now = who.name, self._by, self._now
         if isinstance(at, Group):
             return actions.create_unit_login(username=who.username, display_name=name, group=at, by=by, now=now)

@@ -184,11 +184,11 @@ def read_marks(draft: Draft, finder: ColumnFinder, catalogue: Sequence[Fact]) ->
     labels = {_name(fact): str(fact.label) for fact in wanted}
     columns = {}
     for fact in wanted:
-        for column in finder.find(fact, several=True):
+        for column in finder.claim_fact_columns(fact, several=True):
             read = _read_words(draft, fact, flags, column)
             if any(read.values()):
                 columns[column] = read
-                draft.show(column, str(fact.label), partial(_describe, labels, read))
+                draft.add_preview_column(column, str(fact.label), partial(_describe, labels, read))
     newcomers, contradicting = [], []
     for line in draft.sheet.lines if columns else ():
         found = [one for column, read in columns.items() for one in read.get(line.cells[column].text, ())]
@@ -199,5 +199,5 @@ def read_marks(draft: Draft, finder: ColumnFinder, catalogue: Sequence[Fact]) ->
             draft.set_text(line.number, MARKS, json.dumps(marks, ensure_ascii=False))
     if contradicting:
         text = _("%(n)s 行里，同一个标签一列写是、另一列写否（第一处在第 %(line)s 行），这个标签不存也不改。")
-        draft.tell(text % {"n": len(contradicting), "line": contradicting[0]})
+        draft.add_note(text % {"n": len(contradicting), "line": contradicting[0]})
     return newcomers

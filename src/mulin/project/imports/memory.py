@@ -37,7 +37,7 @@ class Memory:
         chosen = {**guessed, **self.columns}
         return {one.code: index for one in fields if (index := chosen.get(one.code)) is not None}
 
-    def updated(self, head: tuple[str, ...], mapped: Mapped, draft: Draft) -> Memory:
+    def with_latest_choices(self, head: tuple[str, ...], mapped: Mapped, draft: Draft) -> Memory:
         """Return the remembered choices updated with an import's columns and answers."""
         guessed, unsure = guess(draft.fields, head), doubted(draft.fields, head)
         codes = [one.code for one in draft.fields]
@@ -45,7 +45,7 @@ class Memory:
         given = [one for one in draft.asked.values() if one.origin is Origin.GIVEN and one.question.remember]
         return Memory(self.headings, columns, self.answers | {one.question.memory_key: one.answer for one in given})
 
-    def with_returned(self, sheet: Sheet) -> Memory:
+    def with_returned_columns(self, sheet: Sheet) -> Memory:
         """Return the choices with the columns chosen for the list that these rejected rows came from."""
         named = {key.removeprefix(COLUMN): name for key, name in sheet.returned.items() if key.startswith(COLUMN)}
         found = {
@@ -53,7 +53,7 @@ class Memory:
         }
         return replace(self, columns=found) if sheet.returned else self
 
-    def name_columns(self, head: tuple[str, ...]) -> dict[str, str]:
+    def export_column_headings(self, head: tuple[str, ...]) -> dict[str, str]:
         """Return the chosen columns by heading, to embed in a file of rejected rows."""
         return {f"{COLUMN}{code}": "" if index is None else head[index] for code, index in self.columns.items()}
 

@@ -28,7 +28,7 @@ def settle_merged_quantities(draft: Draft) -> None:
     kept, joined = {line.number for line in draft.sheet.lines}, list[list[Line]]()
     for code, column, _measure in quantity_columns(draft):
         for group in find_groups(draft.all_lines, column):
-            if not draft.row_text(group[0], code):
+            if not draft.get_row_text(group[0], code):
                 continue
             if code == "yearly" and all(line.number in kept for line in group) and _is_one_contract(draft, group):
                 joined.append(group)
@@ -38,7 +38,7 @@ def settle_merged_quantities(draft: Draft) -> None:
             )
             why = said % {"first": group[0].number, "last": group[-1].number, "text": group[0].cells[column].text[:20]}
             for line in group:
-                draft.send_back(line.number, code, why)
+                draft.reject_row(line.number, code, why)
     if joined:
         _join_contracts(draft, joined)
 
@@ -50,8 +50,8 @@ def _is_one_contract(draft: Draft, group: Sequence[Line]) -> bool:
     return all(
         line.cells[assets].text
         and not line.cells[assets].fault
-        and draft.row_text(line, "ended") == draft.row_text(first, "ended")
-        and all(draft.row_text(line, code) in {"", draft.row_text(first, code)} for code in terms)
+        and draft.get_row_text(line, "ended") == draft.get_row_text(first, "ended")
+        and all(draft.get_row_text(line, code) in {"", draft.get_row_text(first, code)} for code in terms)
         for line in group
     )
 
@@ -59,8 +59,8 @@ def _is_one_contract(draft: Draft, group: Sequence[Line]) -> bool:
 def _join_contracts(draft: Draft, groups: Sequence[Sequence[Line]]) -> None:
     for group in groups:
         for code in ("assets", "asset_names"):
-            draft.set_text(group[0].number, code, "\n".join(draft.row_text(line, code) for line in group))
-    draft.leave_out(line.number for group in groups for line in group[1:])
+            draft.set_text(group[0].number, code, "\n".join(draft.get_row_text(line, code) for line in group))
+    draft.skip_rows(line.number for group in groups for line in group[1:])
     spans = [f"{group[0].number}–{group[-1].number}" for group in groups[:MOST_NAMED]]
     said = _("第 %(lines)s 行合用一格租金，算一份合同，租的是这几行的资产。")
-    draft.tell(said % {"lines": _("、").join(spans) + ("…" if groups[MOST_NAMED:] else "")})
+    draft.add_note(said % {"lines": _("、").join(spans) + ("…" if groups[MOST_NAMED:] else "")})

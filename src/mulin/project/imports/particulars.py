@@ -42,7 +42,7 @@ def read_further_facts(draft: Draft) -> None:
     finder = ColumnFinder(draft)
     for fact in facts.get_facts(COLUMNS).values():
         if not fact.verb or viewer.can_somewhere(fact.verb):
-            for column in finder.find(fact, several=fact.key == "hukou"):
+            for column in finder.claim_fact_columns(fact, several=fact.key == "hukou"):
                 _read_column(draft, fact, column)
     for line in read_marks(draft, finder, facts.list_facts(viewer)) if finder.has_more() else ():
         draft.set_text(line, "hukou_kind", HukouKind.NEWCOMER.value)
@@ -63,9 +63,9 @@ def _read_column(draft: Draft, fact: Fact, column: int) -> None:
     values |= ask_about_words(draft, column, unknown, choices)
     for line in draft.sheet.lines:
         if value := values.get(line.cells[column].text):
-            earlier = draft.row_text(line, name)
+            earlier = draft.get_row_text(line, name)
             draft.set_text(line.number, name, min(value, earlier, key=_HUKOU_ORDER.index) if earlier else value)
-    draft.show(column, str(fact.label), partial(_describe, fact, values))
+    draft.add_preview_column(column, str(fact.label), partial(_describe, fact, values))
 
 
 def _describe(fact: Fact, values: dict[str, str], text: str) -> str:
@@ -83,7 +83,7 @@ def _read_birth_dates(draft: Draft) -> None:
     only_months = all(day.day == 1 for day in days.values()) and (len(days) > 2 or not re.search("日|时间", head))
     if days and (only_months or _LUNAR.search(head)):
         said = _("“%(column)s”是农历，或者只写到月份，所以只存出生年份。")
-        draft.tell(said % {"column": head})
+        draft.add_note(said % {"column": head})
         return
     for line in draft.sheet.lines:
         if day := days.get(line.cells[column].text):
@@ -92,13 +92,13 @@ def _read_birth_dates(draft: Draft) -> None:
 
 def _read_number(draft: Draft, line: Line) -> str:
     """Return a row's valid identity number, moving one out of the 编号 column, which is stored unencrypted."""
-    if len(key := draft.row_text(line, "source_key")) >= LENGTH:
+    if len(key := draft.get_row_text(line, "source_key")) >= LENGTH:
         with suppress(Refusal):
             key = read_identity_number(key)
             draft.set_text(line.number, "source_key", "")
-            if not draft.row_text(line, "id_card"):
+            if not draft.get_row_text(line, "id_card"):
                 return key
-    if not (text := draft.row_text(line, "id_card")) or line.cells[draft.mapped["id_card"]].fault:  # it goes back
+    if not (text := draft.get_row_text(line, "id_card")) or line.cells[draft.mapped["id_card"]].fault:  # it goes back
         return ""
     if line.cells[draft.mapped["id_card"]].number and len(normalise(text)) == LENGTH and text.endswith("000"):
         # Every eleventh of these has the right check digit by chance.
@@ -116,15 +116,15 @@ def _read_numbers(draft: Draft) -> dict[int, str]:
             if number := _read_number(draft, line):
                 numbers[line.number] = number
                 draft.set_text(line.number, NUMBER, number)
-        if tried.refusal and is_masked(draft.row_text(line, "id_card")):
+        if tried.refusal and is_masked(draft.get_row_text(line, "id_card")):
             masked.append(line.number)
         elif tried.refusal:
             wrong[line.number] = tried.why
     if numbers:
-        draft.tell(_("%(n)s 个身份证号会加密保存。办事用不着的，请不要导入这一列。") % {"n": len(numbers)})
+        draft.add_note(_("%(n)s 个身份证号会加密保存。办事用不着的，请不要导入这一列。") % {"n": len(numbers)})
     if masked:
         said = _("%(n)s 行的身份证号有几位被遮住了（第一处在第 %(line)s 行），不存；已经登记的号码不变。")
-        draft.tell(said % {"n": len(masked), "line": masked[0]})
+        draft.add_note(said % {"n": len(masked), "line": masked[0]})
     if wrong:
         _ask_about_wrong(draft, wrong)
     return numbers
@@ -134,9 +134,9 @@ def _ask_about_wrong(draft: Draft, wrong: dict[int, str]) -> None:
     said = _("%(n)s 行的身份证号不能登记。第一处在第 %(line)s 行：%(why)s这些行怎么办？")
     text = said % {"n": len(wrong), "line": min(wrong), "why": wrong[min(wrong)]}
     choices = ((WITHOUT, _("照常导入，不存这些号码")), (BACK, _("退回这些行，改好再导入")))
-    if draft.ask(Question("id_card:wrong", text, choices, default=WITHOUT, remember=False)) == BACK:
+    if draft.ask_question(Question("id_card:wrong", text, choices, default=WITHOUT, remember=False)) == BACK:
         for at, why in wrong.items():
-            draft.send_back(at, "id_card", why)
+            draft.reject_row(at, "id_card", why)
 
 
 def _settle_disagreements(draft: Draft, numbers: dict[int, str]) -> None:
@@ -145,16 +145,16 @@ def _settle_disagreements(draft: Draft, numbers: dict[int, str]) -> None:
     for line in draft.sheet.lines:
         if number := numbers.get(line.number):
             given = {"birth_date": read_birth_date(number).isoformat(), "sex": read_sex(number)}
-            if any(draft.row_text(line, name) not in {"", value} for name, value in given.items()):
+            if any(draft.get_row_text(line, name) not in {"", value} for name, value in given.items()):
                 differing[line.number] = given
     if not differing:
         return
     said = _("%(n)s 行的出生日期或性别和身份证号里的不一样（第一处在第 %(line)s 行）。以哪个为准？")
     choices = ((BY_NUMBER, _("以身份证号为准")), (BY_LIST, _("以名单写的为准")), (BACK, _("退回这些行，改好再导入")))
     text = said % {"n": len(differing), "line": min(differing)}
-    answer = draft.ask(Question("id_card:differs", text, choices, default=BY_NUMBER, remember=False))
+    answer = draft.ask_question(Question("id_card:differs", text, choices, default=BY_NUMBER, remember=False))
     for at, given in differing.items():
         if answer == BACK:
-            draft.send_back(at, "birth_year", _("出生日期或性别和身份证号里的不一样。"))
+            draft.reject_row(at, "birth_year", _("出生日期或性别和身份证号里的不一样。"))
         for name, value in given.items() if answer == BY_NUMBER else ():
             draft.set_text(at, name, value)

@@ -82,7 +82,7 @@ def past(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         empty=_("还没有导入过名单"),
     )
-    offered = [kind for kind in kinds if get_switches().offers(f"imports:{kind.code}", viewer)]
+    offered = [kind for kind in kinds if get_switches().is_enabled_for(f"imports:{kind.code}", viewer)]
     return serve_list(request, listing, "imports/past.html", {"kinds": offered})
 
 

@@ -125,7 +125,7 @@ class PeopleImport:
 
     def survey(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, in order to tell namesakes apart."""
-        self._others = self._reader.survey(sheet, mapped)
+        self._others = self._reader.scan_whole_list(sheet, mapped)
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Validate every row and return the import plan, with all problems found."""
@@ -138,11 +138,11 @@ class PeopleImport:
         residents = Residents(self._others or matching.ALONE, numbered)
         if not further.is_empty:
             names = {name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
-            further.load(numbered.union(residents.find_keys(names)))
+            further.load_people(numbered.union(residents.find_ids_by_name(names)))
         self._foreign_numbers = residents.find_foreign_numbers(self._reader.numbered)
-        self._grids, take = ListedGrids(), partial(self._take, residents, further)
-        plan = walk(sheet, PEOPLE, mapped, lambda row: self._grids.accept(row, take(row)), progress)
-        further.log_looks()
+        self._grids, take = ListedGrids(), partial(self._plan_resident_row, residents, further)
+        plan = walk(sheet, PEOPLE, mapped, lambda row: self._grids.accept_row_grid(row, take(row)), progress)
+        further.log_sensitive_access()
         if self._undated:
             said = _("%(n)s 行没有写哪天迁出或去世，日期记为不详。知道日子以后，请在居民档案里更正。")
             plan.notes.append(said % {"n": self._undated})
@@ -150,22 +150,22 @@ class PeopleImport:
             plan.notes.append(_("标签“%(name)s”是别的社区自设的，没有启用它的社区不存这一项。") % {"name": name})
         return plan
 
-    def _read(self, row: Row) -> Someone | None:
-        someone = self._reader.read(row)
+    def _read_row_person(self, row: Row) -> Someone | None:
+        someone = self._reader.parse_person(row)
         if someone and self._foreign_numbers and someone.said.number in self._foreign_numbers:
             return replace(someone, number="")
         return someone
 
-    def _take(self, residents: Residents, further: FurtherFacts, row: Row) -> str:
-        someone = self._read(row)
+    def _plan_resident_row(self, residents: Residents, further: FurtherFacts, row: Row) -> str:
+        someone = self._read_row_person(row)
         if someone is None:
             return ""
         listed = self._others or matching.ALONE
         said = someone.said
-        if (said.year, said.phone, said.path) == (None, "", community_path(said.path)) and listed.twice(said):
+        if (said.year, said.phone, said.path) == (None, "", community_path(said.path)) and listed.is_repeated_row(said):
             raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
-        leaving = self._read_leaving(row)
-        further.check_once(row)
+        leaving = self._read_departure(row)
+        further.require_unique_number(row)
         answer = find_meant(residents, further, row, said, gone=leaving is not None)
         if answer.why is Why.UNASKED and answer.ask[0].pk in self._taken:  # that one has her own row
             answer = matching.Answer()
@@ -173,7 +173,7 @@ class PeopleImport:
         if (known and known.pk in self._taken) or (answer.why is Why.SEVERAL and all(one.pk < 0 for one in answer.ask)):
             raise Wrong("name", _("和前面一行重复了。是另一位，请写出生年份或电话，再在“同一位”这一列写“不是”。"))
         if answer.ask:
-            raise Wrong("name", residents.question(answer, someone.name, self._reader))
+            raise Wrong("name", residents.format_match_question(answer, someone.name, self._reader))
         _check_entrance(someone.home, residents)
         is_exacter = known is not None and known.path.startswith(someone.home.path)
         self._grids.check(
@@ -182,22 +182,22 @@ class PeopleImport:
         if known is None:
             # New people get negative keys, so that later rows of the same list can be matched against them.
             mark = -1 - len(self._taken)
-            news = further.compare(row, mark, someone.name, someone.home.path)
+            news = further.compute_detail_changes(row, mark, someone.name, someone.home.path)
             self._taken.add(mark)
-            residents.add(Known(mark, *said[:5]))
+            residents.add_resident(Known(mark, *said[:5]))
             self._rows.append(_Row(someone, someone.home, leaving=leaving, news=news))
             return "new"
-        if not self._reader.may(known.path):
+        if not self._reader.may_edit_at(known.path):
             elsewhere = _(
                 "现在登记在别的社区，不归您改。搬来了，请那边转过来；两处都住，写“不是”先登记下来，再请街道办并成一份。"
             )
             raise Wrong("community", elsewhere)
         self._taken.add(known.pk)
         if leaving:
-            return self._take_leaving(row, residents.record(known), someone.name, leaving)
-        return self._take_known(residents, further, row, someone, known)
+            return self._plan_departure(row, residents.get_surviving_record(known), someone.name, leaving)
+        return self._plan_resident_update(residents, further, row, someone, known)
 
-    def _read_leaving(self, row: Row) -> _Leaving | None:
+    def _read_departure(self, row: Row) -> _Leaving | None:
         """Read whether and when a row says that the resident left or died."""
         if not row.text(ENDED):
             return None
@@ -211,79 +211,81 @@ class PeopleImport:
             raise Wrong("name", _("离开的日子“%(text)s”不对，请核对。") % {"text": row.text(ENDED_ON)[:20]})
         return _Leaving(day, day_unknown=False, died=died)
 
-    def _take_leaving(self, row: Row, known: Known, name: str, leaving: _Leaving) -> str:
+    def _plan_departure(self, row: Row, known: Known, name: str, leaving: _Leaving) -> str:
         """Queue a registered resident's departure, changing nothing else in the record."""
         if known.left:
             return "same"
-        self._reader.need(known.path)
-        row.change(name, _("门牌"), self._reader.atlas.by_path[known.path].title, _("离开了"))
+        self._reader.require_edit_at(known.path)
+        row.note_change(name, _("门牌"), self._reader.atlas.by_path[known.path].title, _("离开了"))
         self._leaving[known.pk] = leaving
         return "changed"
 
-    def _take_known(self, residents: Residents, further: FurtherFacts, row: Row, someone: Someone, known: Known) -> str:
+    def _plan_resident_update(
+        self, residents: Residents, further: FurtherFacts, row: Row, someone: Someone, known: Known
+    ) -> str:
         said = someone.said
-        home, record = someone.home, residents.record(known)
+        home, record = someone.home, residents.get_surviving_record(known)
         if known.path.startswith(home.path):  # no news, or less exact than what is known
             home = Home(self._reader.atlas.by_path[record.path])
-        news = further.compare(row, record.pk, someone.name, home.path)
+        news = further.compute_detail_changes(row, record.pk, someone.name, home.path)
         if _same(said, home, record) or (record != known and _same(said, someone.home, known)):
             if not news:
                 return "same"
-            self._reader.need(record.path)
+            self._reader.require_edit_at(record.path)
             # The row may have found her by a merged record, whose door and telephone must not replace hers.
             home = Home(self._reader.atlas.by_path[record.path])
             self._rows.append(_Row(Someone("", home), home, record, news=news))
             return "changed"
-        self._reader.need(record.path)  # she may have a second home here
+        self._reader.require_edit_at(record.path)  # she may have a second home here
         known = record
-        self._tell(row, someone, home, known, residents.name(known))
+        self._note_resident_changes(row, someone, home, known, residents.get_display_name(known))
         self._rows.append(_Row(someone, home, known, news=news))
         return "changed"
 
-    def _tell(self, row: Row, someone: Someone, home: Home, known: Known, name: str) -> None:
+    def _note_resident_changes(self, row: Row, someone: Someone, home: Home, known: Known, name: str) -> None:
         """Note a resident's changed name, door, phone number and birth year for the preview."""
         labels, who = {one.code: one.label for one in PEOPLE}, someone.name
         place, new = self._reader.atlas.by_path[known.path], f"{home.place.title}{home.door.code if home.door else ''}"
         if known.name != someone.said.name:
-            row.change(who, labels["name"], name, who)
+            row.note_change(who, labels["name"], name, who)
         if known.path != home.path or known.left:
-            row.change(who, labels["door"], _("离开了") if known.left else place.title, new)
+            row.note_change(who, labels["door"], _("离开了") if known.left else place.title, new)
         if someone.phone and known.phone != someone.said.phone:
-            row.change(who, labels["phone"], phones.mask(known.phone), someone.phone)
-        row.change(who, labels["birth_year"], known.year, someone.birth_year or known.year)
+            row.note_change(who, labels["phone"], phones.mask(known.phone), someone.phone)
+        row.note_change(who, labels["birth_year"], known.year, someone.birth_year or known.year)
 
     def write(self, journal: Journal) -> None:
         """Save the validated residents, all or none."""
         with transaction.atomic(savepoint=False):
-            journal.changing(Person, [*self._leaving, *(row.known.pk for row in self._rows if row.known)])
+            journal.track_changes(Person, [*self._leaving, *(row.known.pk for row in self._rows if row.known)])
             for pk, person in Person.objects.in_bulk(self._leaving).items():
                 gone = self._leaving[pk]
                 mark_left(
                     person=person, on=gone.day, day_unknown=gone.day_unknown, died=gone.died, by=self._by, now=self._now
                 )
-            if planned := self._reader.atlas.list_planned(row.home for row in self._rows):
+            if planned := self._reader.atlas.list_planned_places(row.home for row in self._rows):
                 add_places(rows=planned, by=self._by, now=self._now)
-                journal.made(planned)
+                journal.track_created(planned)
             for start in range(0, len(self._rows), AT_ONCE):
                 some = self._rows[start : start + AT_ONCE]
                 wanted = [(row.home.place, row.home.door) for row in some if row.home.door is not None]
                 doors = add_doors(wanted=wanted, by=self._by, now=self._now)
-                journal.made(doors.values())
+                journal.track_created(doors.values())
                 listed = [_listed(row, doors) for row in some]
                 new = register_many(listed=listed, by=self._by, now=self._now)
-                journal.made(new)
+                journal.track_created(new)
                 keys = (person.pk for person in new)
                 news = [(row.known.pk if row.known else next(keys), row.news) for row in some]
                 numbers, marks = assign_news(news)
                 if numbers or marks:
-                    journal.changing(Mark, [mark.pk for mark in marks if mark.pk])
-                    journal.made(save_listed_facts(numbers=numbers, marks=marks, by=self._by, now=self._now))
+                    journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
+                    journal.track_created(save_listed_facts(numbers=numbers, marks=marks, by=self._by, now=self._now))
             self._grids.write(journal, by=self._by)
 
 
 def _check_entrance(home: Home, residents: Residents) -> None:
     """Refuse 3-2-201 as the registered 3-201 if that flat has residents and none of them is in the list."""
-    if home.entrance not in {"", "1"} and residents.only_others_at(home.path):
+    if home.entrance not in {"", "1"} and residents.has_only_unlisted_residents(home.path):
         said = _(
             "登记的%(door)s没有写单元，住的是别人。是同一户，请去掉单元；是另一户，请先在“地方”里加上带单元的门牌。"
         )

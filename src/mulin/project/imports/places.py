@@ -88,11 +88,11 @@ class PlacesImport:
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Validate every row and return the import plan, with all problems found."""
         self._new, self._changed, self._seen = [], [], set()
-        return walk(sheet, PLACES, mapped, self._take, progress)
+        return walk(sheet, PLACES, mapped, self._plan_place_row, progress)
 
-    def _parent(self, kind: Kind, text: str) -> Place | None:
+    def _find_parent_place(self, kind: Kind, text: str) -> Place | None:
         if text:
-            place = self._atlas.by_path.get(text.strip("/").upper() + "/") or self._atlas.called(text)
+            place = self._atlas.by_path.get(text.strip("/").upper() + "/") or self._atlas.find_place_by_name(text)
             if place is None and "/" in text:
                 roots = [path for path, row in self._atlas.by_path.items() if row.kind == Kind.STREET]
                 tails = (f"{root}{text.strip('/').upper()}/" for root in roots)
@@ -109,29 +109,29 @@ class PlacesImport:
             return streets[0] if len(streets) == 1 else None
         return self._community
 
-    def _below(self, kind: Kind, text: str) -> Place | None:
-        parent = self._parent(kind, text)
+    def _resolve_valid_parent(self, kind: Kind, text: str) -> Place | None:
+        parent = self._find_parent_place(kind, text)
         check_level(parent.kind if parent else None, kind)
         return parent
 
-    def _take(self, row: Row) -> str:
-        name = row.read("name", "", clean_name, row.text("name"), LONGEST_NAME)
-        point = row.read("lat", None, read_point, row.text("lat"), row.text("lon"), self._coordinates)
+    def _plan_place_row(self, row: Row) -> str:
+        name = row.parse_field("name", "", clean_name, row.text("name"), LONGEST_NAME)
+        point = row.parse_field("lat", None, read_point, row.text("lat"), row.text("lon"), self._coordinates)
         lon, lat = point or (None, None)
-        kind, code, parent = row.read("kind", None, _kind, row.text("kind")), "", None
+        kind, code, parent = row.parse_field("kind", None, _kind, row.text("kind")), "", None
         if kind is not None:
-            code = row.read("code", "", clean_code, kind, row.text("code"))
-            parent = row.read("parent", None, self._below, kind, plain(row.text("parent")))
+            code = row.parse_field("code", "", clean_code, kind, row.text("code"))
+            parent = row.parse_field("parent", None, self._resolve_valid_parent, kind, plain(row.text("parent")))
         if row.faults or kind is None:
             return ""
         above = parent.path if parent else ""
         path = f"{above}{code}/"
-        self._may_stand(kind, code, above, path)
+        self._validate_place_path(kind, code, above, path)
         before = self._atlas.by_path.get(path)
         if before is not None and _is_another_place(before, name):
             said = _("代号 %(code)s 是%(name)s的。改了名，请到“地方”里改；是另一处，请换一个代号。")
             raise Wrong("code", said % {"code": code, "name": before.title})
-        phone = row.read("phone", "", phones.clean, row.text("phone"), [before.phone] if before else [])
+        phone = row.parse_field("phone", "", phones.clean, row.text("phone"), [before.phone] if before else [])
         if row.faults:
             return ""
         if parent and kind == Kind.DOOR and not (before and before.name == name):
@@ -147,9 +147,9 @@ class PlacesImport:
             lat_e7=lat if lat is not None else before.lat_e7 if before else None,
             lon_e7=lon if lon is not None else before.lon_e7 if before else None,
         )
-        return self._note(place, before)
+        return self._queue_place(place, before)
 
-    def _may_stand(self, kind: Kind, code: str, above: str, path: str) -> None:
+    def _validate_place_path(self, kind: Kind, code: str, above: str, path: str) -> None:
         if len(path) > LONGEST_PATH:
             raise Wrong("parent", _("这个地方的层级太深了。"))
         if path in self._seen:
@@ -165,11 +165,11 @@ class PlacesImport:
             if taken:
                 raise Wrong("code", _("代号 %(code)s 已经有别的社区在用。") % {"code": code})
 
-    def _note(self, row: Place, before: Place | None) -> str:
+    def _queue_place(self, row: Place, before: Place | None) -> str:
         self._seen.add(row.path)
         if before is None:
             self._new.append(row)
-            self._atlas.add(row)
+            self._atlas.add_place(row)
             return "new"
         columns = ("name", "name_en", "phone", "lat_e7", "lon_e7")
         if all(getattr(row, name) == getattr(before, name) for name in columns):
@@ -180,13 +180,13 @@ class PlacesImport:
     def write(self, journal: Journal) -> None:
         """Save the validated places, all or none."""
         with transaction.atomic():
-            journal.changing(Place, [old.pk for old, _new in self._changed])
+            journal.track_changes(Place, [old.pk for old, _new in self._changed])
             add_places(rows=self._new, by=self._by, now=self._now)
-            journal.made(self._new)
+            journal.track_created(self._new)
             for old, new in self._changed:
-                self._correct(old, new)
+                self._update_place(old, new)
 
-    def _correct(self, old: Place, new: Place) -> None:
+    def _update_place(self, old: Place, new: Place) -> None:
         if (old.name, old.name_en, old.phone) != (new.name, new.name_en, new.phone):
             rename(place=old, name=new.name, name_en=new.name_en, phone=new.phone, by=self._by, now=self._now)
         if (old.lat_e7, old.lon_e7) != (new.lat_e7, new.lon_e7):

@@ -3,8 +3,8 @@
 An importer takes part like this:
 
 - Its `check` passes each row to a callback. For every value that will change, the callback calls
-  `Row.change` with human-readable texts. The preview shows the first twenty changes.
-- The results of `Row.read` are kept in `row.values`; the preview shows them beside the cells
+  `Row.note_change` with human-readable texts. The preview shows the first twenty changes.
+- The results of `Row.parse_field` are kept in `row.values`; the preview shows them beside the cells
   (`readings.py`).
 - Its `write(journal)` tells the journal (`imports/journal.py`) which database rows it is about to change
   and which it has created, so that the import can be undone.
@@ -74,13 +74,13 @@ class Row:
         """Return the text of a field's cell, or "" if the list has no such column."""
         return self.texts.get(code, "")
 
-    def change(self, who: str, what: object, old: object, new: object) -> None:
+    def note_change(self, who: str, what: object, old: object, new: object) -> None:
         """Note for the preview that a value will change; equal values are ignored."""
         if old != new:
             before, after = ("" if one is None else str(one) for one in (old, new))
             self.changes.append(Change(self.line, who, str(what), before, after))
 
-    def read(self, code: str, otherwise: T, clean: Callable[..., T], *values: object) -> T:
+    def parse_field(self, code: str, otherwise: T, clean: Callable[..., T], *values: object) -> T:
         """Return `clean(*values)`; if that refuses, record the error on the row and return `otherwise`."""
         if code in self.faults:
             return otherwise
@@ -107,7 +107,7 @@ class Range:
     greatest_line: int
     total: int = 0
 
-    def add(self, value: int | date, line: int) -> None:
+    def add_value(self, value: int | date, line: int) -> None:
         """Extend the range and its total with another value."""
         if value < self.least:
             self.least, self.least_line = value, line
@@ -143,19 +143,19 @@ class Plan:
         """Return the number of valid rows."""
         return self.new + self.changed + self.same
 
-    def count(self, outcome: str) -> None:
+    def count_outcome(self, outcome: str) -> None:
         """Count one more row as new, changed or same."""
         setattr(self, outcome, getattr(self, outcome) + 1)
 
-    def measure(self, row: Row) -> None:
+    def extend_ranges(self, row: Row) -> None:
         """Add a valid row's numbers and dates to the per-field ranges."""
         for code, value in row.values.items():
             if isinstance(value, int | date):
                 if code not in self.ranges:
                     self.ranges[code] = Range(value, row.line, value, row.line)
-                self.ranges[code].add(value, row.line)
+                self.ranges[code].add_value(value, row.line)
 
-    def alter(self, changes: list[Change]) -> None:
+    def add_changes(self, changes: list[Change]) -> None:
         """Count a row's changes, keeping only the first twenty of the list for the preview."""
         self.altered += len(changes)
         self.changes += changes[: max(0, FIRST_CHANGES - len(self.changes))]
@@ -183,7 +183,7 @@ def walk(sheet: Sheet, fields: tuple[Field, ...], mapped: Mapped, take: Read, pr
     present = [one for one in fields if one.code in mapped]
     for line in sheet.lines:
         plan.rows += 1
-        cells = {one.code: one.cell(line.cells[mapped[one.code]]) for one in present}
+        cells = {one.code: one.normalize_cell(line.cells[mapped[one.code]]) for one in present}
         row = Row({code: cell.text for code, cell in cells.items()}, line.number)
         row.texts.update(sheet.texts.get(line.number, ()))
         for one in present:
@@ -198,15 +198,15 @@ def walk(sheet: Sheet, fields: tuple[Field, ...], mapped: Mapped, take: Read, pr
             elif one.required and not row.texts[one.code] and not row.text(one.unless):
                 row.faults[one.code] = _("不能空着。")
         row.faults.update(sheet.faults.get(line.number, ()))
-        outcome = row.read("", "", take, row)
+        outcome = row.parse_field("", "", take, row)
         if row.faults:
             wrong = sorted(row.faults.items(), key=lambda fault: order.index(fault[0]) if fault[0] else -1)
             # Messages may quote a cell, so identity numbers in them are masked.
             plan.problems += [Problem(line.number, labels.get(code, ""), mask_numbers(what)) for code, what in wrong]
         else:
-            plan.count(outcome)
-            plan.alter(row.changes)
-            plan.measure(row)
+            plan.count_outcome(outcome)
+            plan.add_changes(row.changes)
+            plan.extend_ranges(row)
         if plan.rows <= FIRST_ROWS:
             plan.first_rows.append(row)
         if progress:

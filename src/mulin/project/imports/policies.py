@@ -20,7 +20,7 @@ class ImportPolicy:
         wanted = Q(pk__in=[])
         for kind in KINDS.values():
             if viewer.can_somewhere(kind.verb):
-                wanted |= Q(kind=kind.code) & (Q(by=viewer.ref) | viewer.scope(kind.verb))
+                wanted |= Q(kind=kind.code) & (Q(by=viewer.ref) | viewer.build_scope_filter(kind.verb))
         return rows.filter(wanted)
 
     def may(self, viewer: Viewer, verb: str, row: Import) -> bool:  # noqa: ARG002

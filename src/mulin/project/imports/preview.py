@@ -81,7 +81,7 @@ def _choose_sheets(request: Request, upload: staging.Staged, kind: Kind, names: 
 
 def _preview(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet) -> HttpResponse:
     """Render the parsed list, or store it if the posted form leaves no question open."""
-    last = memory.recall(kind.code, sheet.head, request.viewer).with_returned(sheet)
+    last = memory.recall(kind.code, sheet.head, request.viewer).with_returned_columns(sheet)
     form = _mapping(request, upload, kind, sheet, last)
     draft = _answer_questions(request, upload, sheet, form, last) if form.is_valid() else None
     plan = None
@@ -89,7 +89,7 @@ def _preview(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet)
         if _wants_another_look(request, draft):
             return redirect(f"{request.path}?{urlencode(form.as_query())}")
         if not draft.open_questions:
-            chosen = last.updated(sheet.head, form.mapped(), draft)
+            chosen = last.with_latest_choices(sheet.head, form.mapped(), draft)
             _keep_choices(upload, sheet, draft)
             if len(draft.sheet.lines) > QUICK or kind.partly:
                 return _ask(request, upload, form, draft)
@@ -170,10 +170,10 @@ def _wants_another_look(request: Request, draft: Draft) -> bool:
 
 
 def _mapping(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, last: memory.Memory) -> MappingForm:
-    own = communities().filter(request.viewer.scope(kind.verb, "path"))
+    own = communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
     given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
     if given is None:
-        given = MappingForm.data_for(kind.fields, last.choose_columns(kind.fields, sheet.head))
+        given = MappingForm.build_form_data(kind.fields, last.choose_columns(kind.fields, sheet.head))
         given["whose"] = workbooks.choose_community(upload, list(own.values_list("code", flat=True)))
     return MappingForm(given, wanted=kind.fields, head=sheet.head, communities=own)
 
@@ -181,7 +181,7 @@ def _mapping(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet,
 def _looked_at(kind: Kind, draft: Draft) -> Plan:
     """Validate a list for the preview; only the first rows of a long one, unless it has quantities to total."""
     job = kind.make(by=draft.by, now=timezone.now(), community=draft.community)
-    return job.check(draft.sheet if kind.code in ADDED_UP else draft.sheet.part(0, QUICK), draft.mapped)
+    return job.check(draft.sheet if kind.code in ADDED_UP else draft.sheet.slice_rows(0, QUICK), draft.mapped)
 
 
 def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, mapped: Mapped) -> dict[str, Any]:

@@ -144,7 +144,7 @@ class Draft:
         self._texts: dict[int, dict[str, str]] = defaultdict(dict)
         self._faults: dict[int, dict[str, str]] = defaultdict(dict)
 
-    def ask(self, question: Question) -> str:
+    def ask_question(self, question: Question) -> str:
         """Record a question and return the value of its answer, or "" while it is open."""
         candidates = (
             (Origin.GIVEN, self._given.get(question.key) or self._given.get(question.alias, "")),
@@ -160,36 +160,36 @@ class Draft:
         self.asked[question.key] = Asked(question, answer, origin)
         return answer
 
-    def text(self, line: Line, code: str) -> str:
+    def get_raw_text(self, line: Line, code: str) -> str:
         """Return the raw text of a field in a row, or "" if the list has no such column."""
         return line.cells[self.mapped[code]].text if code in self.mapped else ""
 
-    def row_text(self, line: Line, code: str) -> str:
+    def get_row_text(self, line: Line, code: str) -> str:
         """Return the text that validation will see: the value set by a step, or else the normalised cell."""
         if code in self._texts.get(line.number, ()):
             return self._texts[line.number][code]
-        return self._fields[code].cell(line.cells[self.mapped[code]]).text if code in self.mapped else ""
+        return self._fields[code].normalize_cell(line.cells[self.mapped[code]]).text if code in self.mapped else ""
 
-    def mark_read(self, *columns: int) -> None:
+    def mark_columns_read(self, *columns: int) -> None:
         """Mark columns as read by a step, although no field is mapped to them."""
         self._also_read.update(columns)
 
-    def show(self, column: int, label: str, describe: Callable[[str], str]) -> None:
+    def add_preview_column(self, column: int, label: str, describe: Callable[[str], str]) -> None:
         """Mark a column as read, and have the preview show `describe(text)` for each of its cells."""
-        self.mark_read(column)
+        self.mark_columns_read(column)
         self.further[column] = (label, describe)
 
-    def tell(self, sentence: str) -> None:
+    def add_note(self, sentence: str) -> None:
         """Add a message about the list, shown by the preview and the command."""
         self.sheet = replace(self.sheet, told=(*self.sheet.told, sentence))
 
-    def leave_out(self, lines: Iterable[int]) -> None:
+    def skip_rows(self, lines: Iterable[int]) -> None:
         """Drop rows by line number; they are neither stored nor reported as rejected."""
         dropped = set(lines)
         self._left_out += [line for line in self.sheet.lines if line.number in dropped]
         self.sheet = replace(self.sheet, lines=tuple(line for line in self.sheet.lines if line.number not in dropped))
 
-    def send_back(self, line: int, code: str, why: str) -> None:
+    def reject_row(self, line: int, code: str, why: str) -> None:
         """Flag a field of a row as invalid, so that the row is rejected with this reason."""
         self._faults[line].setdefault(code, why)
 
@@ -197,7 +197,7 @@ class Draft:
         """Override the text that validation sees for a row's `code`, which need not be a field."""
         self._texts[line][code] = text
 
-    def run(self, steps: Iterable[Step]) -> None:
+    def run_steps(self, steps: Iterable[Step]) -> None:
         """Run the question steps, and store the answers and their effects on `sheet`, so that batches keep them."""
         for step in steps:
             step(self)

@@ -147,7 +147,7 @@ def _read_row(
 ) -> Iterator[Reading]:
     values = _place_values(row, draft.mapped)
     for one in fields:
-        text = draft.text(line, one.code)
+        text = draft.get_raw_text(line, one.code)
         value = _show_value(one.code, values[one.code], labels) if one.code in values else None
         if one.code == "birth_year" and row.text("birth_date"):
             value = row.text("birth_date")

@@ -49,7 +49,7 @@ class Residents:
         self._merged: dict[int, Known] = {}  # the records that were kept, by their keys
         users: dict[str, list[str]] = defaultdict(list)  # names by telephone
         for pk, name, key, *facts in Person.objects.order_by("pk").values_list(*COLUMNS).iterator(chunk_size=5000):
-            self.add(one := _known(pk, key, facts))
+            self.add_resident(one := _known(pk, key, facts))
             if pk in numbered:
                 self.numbered[pk] = one
             if one.phone:
@@ -57,9 +57,9 @@ class Residents:
             if name != key:
                 self._names[pk] = name
         self._shared_phones = {phone for phone, names in users.items() if is_institution(names)}
-        self._add_merged()
+        self._add_merged_records()
 
-    def _add_merged(self) -> None:
+    def _add_merged_records(self) -> None:
         """Index merged duplicates too, so that a resident is also found by the other record's details."""
         others = Person.records.filter(guest=False).exclude(merged_into=None)
         into = {pk: kept for pk, kept in others.values_list("pk", "merged_into") if kept}
@@ -71,25 +71,25 @@ class Residents:
                 row = Person.objects.values_list(*COLUMNS).get(pk=kept)
                 self._merged[kept] = _known(kept, row[2], row[3:])
             other, her = _known(kept, key, facts), self._merged[kept]
-            self.add(other._replace(left=her.left, year=other.year or her.year))
+            self.add_resident(other._replace(left=her.left, year=other.year or her.year))
 
-    def record(self, one: Known) -> Known:
+    def get_surviving_record(self, one: Known) -> Known:
         """Return the surviving record of a resident who was found through a merged duplicate."""
         return self._merged.get(one.pk, one)
 
-    def add(self, one: Known) -> None:
+    def add_resident(self, one: Known) -> None:
         """Add a resident to the index."""
         self._candidates.add(one)
 
-    def find_keys(self, names: Collection[str]) -> list[int]:
+    def find_ids_by_name(self, names: Collection[str]) -> list[int]:
         """Return the primary keys of everybody with one of the given normalised names."""
         rows = Person.objects.values_list("pk", flat=True)
         return [pk for some in in_batches(sorted(names)) for pk in rows.filter(name_key__in=some)]
 
-    def meant(self, said: Said, *, gone: bool = False) -> Answer:
+    def match_row(self, said: Said, *, gone: bool = False) -> Answer:
         """Match a row to a resident; if the row says that the person has left, departed residents match too."""
         said = said._replace(shared_phone=True) if said.phone in self._shared_phones else said
-        known = self._candidates.of(said)
+        known = self._candidates.list_candidates(said)
         if gone:
             by_record = {one._replace(left=False): one for one in known}
             answer = match(said, by_record, self._listed)
@@ -112,24 +112,24 @@ class Residents:
             stored = {
                 number: name if any(one.name == name for one in there) else there[0].name
                 for number, name in counted.items()
-                if (there := self._candidates.numbered(number))
+                if (there := self._candidates.list_by_number(number))
             }
             agreement = compare_names(counted, stored)
             foreign |= counted.keys() if agreement.is_another_list else stored.keys() if agreement.same == 1 else set()
         return foreign
 
-    def only_others_at(self, path: str) -> bool:
+    def has_only_unlisted_residents(self, path: str) -> bool:
         """Return whether a door already had residents and none of them appears in the list."""
-        there = [one for one in self._candidates.behind(path) if one.pk > 0 and not one.left]
+        there = [one for one in self._candidates.list_at_door(path) if one.pk > 0 and not one.left]
         return bool(there) and not any(map(self._listed.has_name, there))
 
-    def name(self, one: Known) -> str:
+    def get_display_name(self, one: Known) -> str:
         """Return a resident's name as written, rather than normalised."""
         return self._names.get(one.pk, one.name)
 
-    def question(self, answer: Answer, name: str, reader: Reader) -> str:
+    def format_match_question(self, answer: Answer, name: str, reader: Reader) -> str:
         """Format the message that asks the user to settle an uncertain match, and says how to answer."""
-        who = _("；").join(self._described(one, reader) for one in answer.ask[:5])
+        who = _("；").join(self._describe_candidate(one, reader) for one in answer.ask[:5])
         said = {"name": name, "who": who}
         if answer.why is Why.UNASKED:
             fits = _(
@@ -158,10 +158,10 @@ class Residents:
         how = _("%(asked)s是同一位，在“同一位”这一列写“是”，就照名单改；是另一位，写“不是”。")
         return how % {"asked": asked % said}
 
-    def _described(self, one: Known, reader: Reader) -> str:
+    def _describe_candidate(self, one: Known, reader: Reader) -> str:
         """Describe a resident by name, with door, birth year and masked phone if the user may see them."""
-        name = self.name(one)
-        if not reader.may(one.path):
+        name = self.get_display_name(one)
+        if not reader.may_edit_at(one.path):
             return name
         place = reader.atlas.by_path.get(one.path)
         born = _("%(year)s 年生") % {"year": one.year} if one.year else ""

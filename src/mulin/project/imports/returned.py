@@ -94,9 +94,9 @@ def collect_choices(head: tuple[str, ...], draft: Draft, coordinates: str = "") 
     """Collect the columns and answers that a file of rejected rows must carry, as its rows alone do not show them."""
     # Mended rows name other buildings, so creating them is asked anew.
     choices = {key: answer for key, answer in draft.answers.items() if not key.startswith((totals.KEY, "buildings:"))}
-    if draft.sheet.divided or any(draft.text(line, "building") for line in draft.sheet.lines):
+    if draft.sheet.divided or any(draft.get_raw_text(line, "building") for line in draft.sheet.lines):
         choices[DIVIDED] = "yes"  # so that a door without its building is still refused
-    columns = Memory().updated(head, draft.mapped, draft).name_columns(head)
+    columns = Memory().with_latest_choices(head, draft.mapped, draft).export_column_headings(head)
     return choices | columns | ({COORDINATES: coordinates} if coordinates else {})
 
 
@@ -189,7 +189,7 @@ def _xlsx(above: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[Cel
     struck = cells.struck(Cell("x")).fault
     wrapped, strike = Alignment(wrap_text=True, vertical="top"), Font(strike=True)
 
-    def write(cell: Cell, *, wrap: bool = True) -> object:
+    def build_cell(cell: Cell, *, wrap: bool = True) -> object:
         value, form = _value(cell, struck=cell.fault == struck)
         written = WriteOnlyCell(page, value=value)
         written.number_format = form
@@ -205,10 +205,10 @@ def _xlsx(above: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[Cel
     page = book.create_sheet()
     page.column_dimensions[get_column_letter(len(head))].width = WIDE
     for text in above:
-        page.append([write(Cell(text), wrap=False)])
-    page.append([write(Cell(name)) for name in head])
+        page.append([build_cell(Cell(text), wrap=False)])
+    page.append([build_cell(Cell(name)) for name in head])
     for row in rows:
-        page.append([write(cell) for cell in row])
+        page.append([build_cell(cell) for cell in row])
     areas = _merged_areas(rows, len(above) + 2)
     page.merged_cells = MultiCellRange({CellRange(None, column, top, column, bottom) for column, top, bottom in areas})
     out = io.BytesIO()

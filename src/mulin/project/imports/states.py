@@ -113,19 +113,20 @@ class Vocabulary:
     def _words(self) -> re.Pattern[str]:
         return re.compile("|".join(f"(?P<e{index}>{one.words})" for index, one in enumerate(self.endings)))
 
-    def is_harmless(self, word: str) -> bool:
+    def is_active_status(self, word: str) -> bool:
         """Return whether a whole cell of a status column says that the record has not ended."""
         bare = word.removeprefix("未")
         return bool(
-            re.fullmatch(f"正常|有效|normal|active|{self.harmless}", word) or (bare != word and self.match(bare))
+            re.fullmatch(f"正常|有效|normal|active|{self.harmless}", word)
+            or (bare != word and self.match_status_word(bare))
         )
 
-    def match(self, word: str) -> Ending | None:
+    def match_status_word(self, word: str) -> Ending | None:
         """Return the ended status that a word names exactly, if any."""
         found = self._words.fullmatch(word) or self._words.fullmatch(word.removeprefix("已"))
-        return self._ending_of(found) if found else None
+        return self._get_matched_status(found) if found else None
 
-    def search(self, remark: str) -> tuple[str, Ending] | None:
+    def search_remark(self, remark: str) -> tuple[str, Ending] | None:
         """Return the first word in a remark that says the row's own record has ended, with its status."""
         if not self._words.search(remark):
             return None
@@ -135,26 +136,26 @@ class Vocabulary:
                 before = clause[: found.start()]
                 about_other = re.search(self.others_before, subject + before) or re.search(self.others, clause)
                 if not about_other and not _NOT_SO.search(before):
-                    return found[0], self._ending_of(found)
+                    return found[0], self._get_matched_status(found)
             subject = clause if len(clause) <= 3 else ""  # 老伴，2020年去世
         return None
 
-    def _ending_of(self, found: re.Match[str]) -> Ending:
+    def _get_matched_status(self, found: re.Match[str]) -> Ending:
         return self.endings[int(str(found.lastgroup)[1:])]
 
-    def ask(self, draft: Draft) -> None:
+    def ask_about_status_words(self, draft: Draft) -> None:
         """Ask about each status word in a list and apply the answers, which may drop rows."""
         columns = sorted(_find_columns(draft, self), key=lambda column: column.sort)
         groups = list(_find_groups(draft, self, columns))
-        answers = [(group, draft.ask(_build_question(draft, self, group))) for group in groups]
+        answers = [(group, draft.ask_question(_build_question(draft, self, group))) for group in groups]
         read = [*(one for one in columns if one.sort < Sort.NAME), *(group.column for group in groups)]
-        draft.mark_read(*(column.position for column in read))
+        draft.mark_columns_read(*(column.position for column in read))
         skipped = {line for group, answer in answers if answer == SKIP for line in group.cells}
         for group, answer in reversed(answers):  # so that the word of a state column is the one that stays
             for line in group.cells:
                 _apply(draft, self, group, answer, line)
         for column in (one for one in columns if one.sort is Sort.DAY):
-            draft.mark_read(column.position)
+            draft.mark_columns_read(column.position)
             for row in draft.sheet.lines:
                 if text := row.cells[column.position].text:
                     draft.set_text(row.number, ENDED_ON, text)
@@ -217,12 +218,12 @@ def _is_about_other(key: str, words: Vocabulary) -> bool:
 def _find_column_of_ending(index: int, key: str, words: Vocabulary) -> Column | None:
     """Recognise a column whose heading itself contains the status word, such as 是否注销 or 注销日期."""
     asked = re.sub(r"^.{0,4}?是否(?:已经?|仍然?|还)?|标[志记识]$", "", key)
-    if ending := words.match(asked):
+    if ending := words.match_status_word(asked):
         return Column(index, Sort.FLAG, ending)
-    if asked != key and re.fullmatch(words.exists, asked) and words.is_harmless(asked):
+    if asked != key and re.fullmatch(words.exists, asked) and words.is_active_status(asked):
         return Column(index, Sort.NEGATED_FLAG, words.endings[0])
     found = re.fullmatch(r"(?:实际)?(.+?)的?(?:(日期|日子|时间|年月|年份)|原因|方式|地点?)", key)
-    if found and key not in known_heads() and (ending := words.match(found[1])):
+    if found and key not in known_heads() and (ending := words.match_status_word(found[1])):
         return Column(index, Sort.DAY if found[2] else Sort.DETAIL, ending)
     return None
 
@@ -233,22 +234,29 @@ def _read_cell(words: Vocabulary, column: Column, text: str) -> tuple[str, Endin
     if not key or text.lower() in NOTHING:
         return None
     if column.sort in {Sort.NAME, Sort.REMARK}:
-        return words.search("，".join(ASIDE.findall(text)) if column.sort is Sort.NAME else text)
+        return words.search_remark("，".join(ASIDE.findall(text)) if column.sort is Sort.NAME else text)
     if column.sort is Sort.NEGATED_FLAG:
-        return None if key in YES or words.is_harmless(key) else ("否", column.ending) if key in NO else (key, None)
+        return (
+            None if key in YES or words.is_active_status(key) else ("否", column.ending) if key in NO else (key, None)
+        )
     if column.sort is not Sort.STATE:
-        if key in NO or words.is_harmless(key):
+        if key in NO or words.is_active_status(key):
             return None
-        said_so = column.sort is not Sort.FLAG or key in YES or words.search(text) or re.match(r"是|(?:19|20)\d\d", key)
+        said_so = (
+            column.sort is not Sort.FLAG
+            or key in YES
+            or words.search_remark(text)
+            or re.match(r"是|(?:19|20)\d\d", key)
+        )
         return ("是", column.ending) if said_so else (key, None)
     return _read_state(words, text)
 
 
 def _read_state(words: Vocabulary, text: str) -> tuple[str, Ending | None] | None:
     key = name_key(text)
-    found = None if words.is_harmless(key) else words.search(text)
+    found = None if words.is_active_status(key) else words.search_remark(text)
     if found is None:
-        return None if words.is_harmless(name_key(ASIDE.sub("", text))) else (key, None)
+        return None if words.is_active_status(name_key(ASIDE.sub("", text))) else (key, None)
     return (key, found[1]) if len(key) <= LONGEST_WORD and key.isalpha() else found
 
 
@@ -320,7 +328,7 @@ def _apply(draft: Draft, words: Vocabulary, group: Group, answer: str, line: int
             "text": (shown if column.sort is Sort.NAME else text)[:QUOTED],
             "column": draft.sheet.head[column.position],
         }
-        draft.send_back(line, words.state_field or words.name_field, said % facts)
+        draft.reject_row(line, words.state_field or words.name_field, said % facts)
     elif answer not in {KEEP, SKIP, ""}:
         draft.set_text(line, ENDED, answer)
         draft.set_text(line, ENDED_WORDS, text)
@@ -334,5 +342,5 @@ def _apply(draft: Draft, words: Vocabulary, group: Group, answer: str, line: int
 def leave_out(draft: Draft, lines: set[int]) -> None:
     """Drop the rows that the user chose not to import, and add a note saying so."""
     if lines:
-        draft.leave_out(lines)
-        draft.tell(_("照您的回答没有导入：%(lines)s。") % {"lines": describe_lines(sorted(lines))})
+        draft.skip_rows(lines)
+        draft.add_note(_("照您的回答没有导入：%(lines)s。") % {"lines": describe_lines(sorted(lines))})

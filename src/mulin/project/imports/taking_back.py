@@ -126,14 +126,14 @@ def _voice(row: Voice, *, by: Viewer, now: datetime) -> None:
 
 
 def _of_books(remove: Callable[..., Sequence[Any]], why: str | Promise) -> Callable[..., dict[int, str]]:
-    def each(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
+    def remove_per_collective(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
         stay: dict[int, str] = {}
         for books in Books.objects.filter(pk__in={row.books_id for row in rows}).order_by("pk"):
             some = [row for row in rows if row.books_id == books.pk]
             stay |= {row.pk: str(why) for row in remove(books=books, rows=some, by=by, now=now)}
         return stay
 
-    return each
+    return remove_per_collective
 
 
 def _asset(row: Asset, old: Values, by: Viewer, now: datetime) -> None:
@@ -168,7 +168,7 @@ def _items(rows: Sequence[Any], _by: Viewer, _now: datetime) -> dict[int, str]:
 def _each(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
     """Wrap a one-row action as a remover; the rows that the action refuses stay."""
 
-    def each(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
+    def remove_each_row(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
         stay: dict[int, str] = {}
         for row in rows:
             try:
@@ -177,7 +177,7 @@ def _each(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
                 stay[row.pk] = str(refusal)
         return stay
 
-    return each
+    return remove_each_row
 
 
 def _never(*_what: object) -> None:

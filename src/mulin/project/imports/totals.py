@@ -30,7 +30,7 @@ def set_totals_apart(draft: Draft) -> None:
         totals = tuple(sorted([*draft.sheet.totals, *more.values()], key=lambda line: line.number))
         draft.sheet = replace(draft.sheet, lines=lines, totals=totals)
         named = _("、").join(_("第 %(line)s 行") % {"line": number} for number in list(more)[:10])
-        draft.tell(_("合计没有当作名单里的一条：%(lines)s。") % {"lines": named})
+        draft.add_note(_("合计没有当作名单里的一条：%(lines)s。") % {"lines": named})
 
 
 class Sums:
@@ -43,20 +43,22 @@ class Sums:
         self._marks = [0, *self._above.values(), self.whole]
         self._part = {number: above - self._marks[at] for at, (number, above) in enumerate(self._above.items())}
 
-    def agrees(self, total: Line, written: int) -> bool:
+    def matches_total(self, total: Line, written: int) -> bool:
         """Return whether a written total equals one of the candidate sums."""
         here = self._above[total.number]
         if not written:
             return not self._part[total.number]
         return (
-            abs(written - self.whole) <= self._slack or self._is_mark(here - written) or self._is_mark(here + written)
+            abs(written - self.whole) <= self._slack
+            or self._is_section_boundary(here - written)
+            or self._is_section_boundary(here + written)
         )
 
-    def expected(self, total: Line) -> int:
+    def get_expected_total(self, total: Line) -> int:
         """Return the sum to quote against a total row: its section's for a subtotal, else the whole list's."""
         return self._part[total.number] if any("小计" in cell.text for cell in total.cells) else self.whole
 
-    def _is_mark(self, value: int) -> bool:
+    def _is_section_boundary(self, value: int) -> bool:
         at = bisect_left(self._marks, value - self._slack)
         return at < len(self._marks) and self._marks[at] <= value + self._slack
 
@@ -78,7 +80,7 @@ def _confirm(draft: Draft, name: str, differences: Sequence[str]) -> None:
         text = "".join(differences[:MOST_NAMED]) + ("…" if differences[MOST_NAMED:] else "")
         advice = _("可能有一行写错了、漏了或者被隐藏了。要改，请改好文件再上传。")
         choices = (("rows", _("核对过了，照各行写的存")),)
-        draft.ask(Question(f"{KEY}{name}", text, choices, evidence=advice, remember=False))
+        draft.ask_question(Question(f"{KEY}{name}", text, choices, evidence=advice, remember=False))
 
 
 def _compare_column(draft: Draft, code: str, measure: Measure) -> Iterator[str]:
@@ -86,14 +88,16 @@ def _compare_column(draft: Draft, code: str, measure: Measure) -> Iterator[str]:
     column, values, rounded, unread = draft.mapped[code], dict[int, int](), 0, 0
     groups = set()
     for line in draft.all_lines:
-        text, cell = draft.row_text(line, code), line.cells[column]
+        text, cell = draft.get_row_text(line, code), line.cells[column]
         if cell.group and cell.group in groups:
             continue
         groups.add(cell.group)
         if not text and cell.text[:1].isdecimal():  # a column of areas and numbers of things
             return
         try:
-            quantity = measure.read(text or ("1" if code == "count" else "0"), draft.row_text(line, unit_code(code)))
+            quantity = measure.read(
+                text or ("1" if code == "count" else "0"), draft.get_row_text(line, unit_code(code))
+            )
         except Refusal:
             unread += bool(text)
             continue
@@ -103,8 +107,8 @@ def _compare_column(draft: Draft, code: str, measure: Measure) -> Iterator[str]:
     sums = Sums(values, draft.sheet.totals, slack=rounded // 2 + bool(rounded))
     for total in draft.sheet.totals:
         readings = _read_total(draft, total, code, measure)
-        if readings and not any(sums.agrees(total, written) for written in readings):
-            written, added = readings[0], sums.expected(total)
+        if readings and not any(sums.matches_total(total, written) for written in readings):
+            written, added = readings[0], sums.get_expected_total(total)
             said = _("第 %(line)s 行“%(column)s”的合计写着 %(written)s，各行加起来是 %(added)s，差 %(gap)s。")
             figures = {"written": written, "added": added, "gap": abs(written - added)}
             said %= {"line": total.number, "column": draft.sheet.head[column]} | {
@@ -118,7 +122,7 @@ def _read_total(draft: Draft, total: Line, code: str, measure: Measure) -> list[
     column, found = draft.mapped[code], []
     text = total.cells[column].text.lstrip("共计") if column < len(total.cells) else ""
     label = next(cell.text for cell in total.cells if cell.text)
-    unit = draft.row_text(total, unit_code(code))
+    unit = draft.get_row_text(total, unit_code(code))
     units = [unit, *(one for one in measure.units if one in label)] if unit else measure.units or [""]
     for one in units if text else ():
         with suppress(Refusal):
@@ -143,6 +147,12 @@ def _compare_rows(draft: Draft) -> Iterator[str]:
         every.append(Sums({n: int(text) for n, text in figures if text.isdecimal() and len(text) < 7}, totals))
         every.append(Sums({number: 1 for number, cell in cells if cell.text and cell.group in {0, number}}, totals))
     for total in totals:
-        if counts[total.number] and not any(sums.agrees(total, n) for n in counts[total.number] for sums in every):
+        if counts[total.number] and not any(
+            sums.matches_total(total, n) for n in counts[total.number] for sums in every
+        ):
             said = _("第 %(line)s 行的合计写着 %(written)s，名单里是 %(added)s 行。")
-            yield said % {"line": total.number, "written": counts[total.number][0], "added": rows.expected(total)}
+            yield said % {
+                "line": total.number,
+                "written": counts[total.number][0],
+                "added": rows.get_expected_total(total),
+            }

@@ -83,11 +83,11 @@ class UnitsImport:
         self._listed_names, self._row_numbers = set(names.values()), find_row_numbers(names)
         stored = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
         self._another_list = compare_names(names, stored).is_another_list
-        return walk(sheet, UNITS, mapped, self._take, progress)
+        return walk(sheet, UNITS, mapped, self._plan_unit_row, progress)
 
-    def _place(self, text: str) -> Place:
+    def _resolve_unit_place(self, text: str) -> Place:
         if text:
-            found = self._atlas.called(text)
+            found = self._atlas.find_place_by_name(text)
             if found is None or found.kind in {PlaceKind.BUILDING, PlaceKind.DOOR}:
                 raise Wrong("community", _("没有“%(text)s”这个社区、小区或街道。") % {"text": text[:40]})
             place = found
@@ -100,23 +100,23 @@ class UnitsImport:
             place = streets[0]
         return place
 
-    def _may(self, place: Place) -> None:
+    def _require_edit_permission(self, place: Place) -> None:
         """Require permission to edit a place; called only for changes, so an export may list others' units."""
         if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", place.path):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
 
-    def _take(self, row: Row) -> str:
-        kind = row.read("kind", None, _kind, row.text("kind"))
-        name = row.read("name", "", clean_name, row.text("name"), LONGEST_NAME)
-        phone = row.read("phone", "", phones.clean, row.text("phone"), self._phones)
-        place = row.read("community", None, self._place, tidy(row.text("community")))
-        key = row.read("key", "", _key, row.text("key"))
-        answers = row.read("answers", None, _answers, row.text("answers"))
+    def _plan_unit_row(self, row: Row) -> str:
+        kind = row.parse_field("kind", None, _kind, row.text("kind"))
+        name = row.parse_field("name", "", clean_name, row.text("name"), LONGEST_NAME)
+        phone = row.parse_field("phone", "", phones.clean, row.text("phone"), self._phones)
+        place = row.parse_field("community", None, self._resolve_unit_place, tidy(row.text("community")))
+        key = row.parse_field("key", "", _key, row.text("key"))
+        answers = row.parse_field("answers", None, _answers, row.text("answers"))
         if row.faults or kind is None or place is None:
             return ""
-        if key in self._row_numbers and not self._is_own_number(key, name, phone, place):
+        if key in self._row_numbers and not self._is_row_number_unit_code(key, name, phone, place):
             key = ""
-        known = self._known(key, name, kind, place)
+        known = self._find_existing_unit(key, name, kind, place)
         key = known.key if known else key or f"{place.code}:{name_key(name)}"[:LONGEST_KEY]
         if key in self._seen or (known is None and key in self._by_key):
             raise Wrong("name", _("和前面一行重复了。") if key in self._seen else _("代号已经有了，请写另一个代号。"))
@@ -127,30 +127,30 @@ class UnitsImport:
         name_en = tidy(row.text("name_en"))[:LONGEST_ENGLISH] or (known.name_en if known else "")
         unit = _Row(key, kind, name, name_en, place, phone or (known.phone if known else ""), hours, answers, known)
         if known is None:
-            self._may(place)
+            self._require_edit_permission(place)
             self._rows.append(replace(unit, ended=bool(row.text(ENDED))))
             return "new"
         if row.text(ENDED):
-            return self._take_ended(row, known, place)
+            return self._plan_unit_dissolution(row, known, place)
         old = (known.name, known.name_en, known.phone, known.hours, known.answers)
         if old == (unit.name, unit.name_en, unit.phone, unit.hours, unit.answers):
             return "same"
-        self._may(place)
+        self._require_edit_permission(place)
         self._rows.append(unit)
         return "changed"
 
-    def _take_ended(self, row: Row, known: Group, place: Place) -> str:
+    def _plan_unit_dissolution(self, row: Row, known: Group, place: Place) -> str:
         """Queue a unit's dissolution; refuse one with members or officers, since that could not be undone."""
         if known.ended_on:
             return "same"
-        self._may(place)
+        self._require_edit_permission(place)
         if known.memberships.filter(ends_on=None).exists() or known.offices.filter(ends_on=None).exists():
             raise Wrong("name", _("%(name)s还有成员或者任职的人。请到“单位”里撤销。") % {"name": known.title})
-        row.change(known.title, _("单位"), "", _("撤销了"))
+        row.note_change(known.title, _("单位"), "", _("撤销了"))
         self._ending.append(known)
         return "changed"
 
-    def _is_own_number(self, key: str, name: str, phone: str, place: Place) -> bool:
+    def _is_row_number_unit_code(self, key: str, name: str, phone: str, place: Place) -> bool:
         """Return whether a row number is really this unit's code; if not, the unit is matched by place and name."""
         holder, wanted = self._by_key.get(key), name_key(name, LONGEST_NAME)
         if (place.path, wanted) in self._by_name or self._another_list:
@@ -164,7 +164,7 @@ class UnitsImport:
         said = _("代号 %(key)s 是%(name)s的。改了名，请到“单位”里改；是另一家，请把代号空着。")
         raise Wrong("key", said % {"key": key, "name": holder.title})
 
-    def _known(self, key: str, name: str, kind: Kind, place: Place) -> Group | None:
+    def _find_existing_unit(self, key: str, name: str, kind: Kind, place: Place) -> Group | None:
         known = self._by_key.get(key) if key else self._by_name.get((place.path, name_key(name, LONGEST_NAME)))
         if known is not None and (known.kind != kind or known.place_path != place.path):
             where = {"where": known.place_path, "name": known.title}
@@ -174,7 +174,7 @@ class UnitsImport:
     def write(self, journal: Journal) -> None:
         """Save the validated units, all or none."""
         with transaction.atomic():
-            journal.changing(
+            journal.track_changes(
                 Group, [group.pk for group in (*self._ending, *(row.known for row in self._rows)) if group]
             )
             for group in self._ending:
@@ -204,7 +204,7 @@ class UnitsImport:
                         by=self._by,
                         now=self._now,
                     )
-                    journal.made([end_group(group=made, by=self._by, now=self._now) if row.ended else made])
+                    journal.track_created([end_group(group=made, by=self._by, now=self._now) if row.ended else made])
 
 
 def _kind(text: str) -> Kind | None:

@@ -51,7 +51,7 @@ def _upload(request: Request, kind: Kind) -> HttpResponse:
             other
             for other in KINDS.values()
             if opens(reverse(f"imports:{other.code}"), viewer)
-            and get_switches().offers(f"imports:{other.code}", viewer)
+            and get_switches().is_enabled_for(f"imports:{other.code}", viewer)
         ],
         "columns": hints.columns(kind),
         "roles": [] if may else [str(role.name) for role in ROLES.values() if kind.verb in role.verbs],

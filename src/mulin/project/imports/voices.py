@@ -100,15 +100,17 @@ def ask_about_secrecy(draft: Draft) -> None:
         lines = [number for number, text in texts if text and name_key(text) not in _NO_SECRET]
         if not lines:
             continue
-        draft.mark_read(column)
+        draft.mark_columns_read(column)
         choices = (
             (SECRET, _("导入，不记姓名、电话和住址；在哪里也不给办事的单位看")),
             (KEEP, _("导入并标为保密：姓名和电话只在拨打回访时显示")),
             (SKIP, _("不导入")),
         )
         text = _("“%(column)s”说反映人要求保密（%(lines)s）。这些行怎么办？")
-        answer = draft.ask(Question(f"secret:{head}", text % {"column": head, "lines": describe_lines(lines)}, choices))
-        draft.mark_read(column)
+        answer = draft.ask_question(
+            Question(f"secret:{head}", text % {"column": head, "lines": describe_lines(lines)}, choices)
+        )
+        draft.mark_columns_read(column)
         for line in lines if answer in {SECRET, KEEP} else ():
             draft.set_text(line, SECRET, answer)
         leave_out(draft, set(lines) if answer == SKIP else set())
@@ -121,8 +123,8 @@ def read_replies(draft: Draft) -> None:
     if column is None:
         return
     for line in draft.sheet.lines:
-        if draft.row_text(line, ENDED) == Voice.State.ANSWERED:
-            draft.mark_read(column)
+        if draft.get_row_text(line, ENDED) == Voice.State.ANSWERED:
+            draft.mark_columns_read(column)
             draft.set_text(line.number, REPLY, line.cells[column].text[:LONGEST_CELL])
 
 
@@ -157,7 +159,7 @@ class VoicesImport:
         self._still_waiting, self._unread, self._changed = [], [], []
         column = find_handover_column(sheet.head)
         self._handed = {} if column is None else {line.number: line.cells[column].text for line in sheet.lines}
-        plan = walk(_unrounded(sheet, mapped, self._rounded), VOICES, mapped, self._take, progress)
+        plan = walk(_unrounded(sheet, mapped, self._rounded), VOICES, mapped, self._plan_message_row, progress)
         if self._still_waiting:
             said = _("%(lines)s以前导入过，这里还在等社区处理。名单不改它们：请在“诉求受理”里答复。")
             plan.notes.append(said % {"lines": describe_lines(self._still_waiting)})
@@ -169,18 +171,18 @@ class VoicesImport:
             plan.notes.append(said % {"lines": describe_lines(self._changed)})
         return plan
 
-    def _read_ticket(self, one: Message, row: Row) -> Message:
+    def _add_ticket_details(self, one: Message, row: Row) -> Message:
         handed, wish = read_handover(self._handed.get(row.line, "")), row.text(SECRET)
         due = read_deadline(row.text("due"), handed or one.heard)
         self._unread += [row.line] if row.text("due") and due is None and not one.closed else []
         return replace(one, handed=handed, due=due, secret=wish == SECRET, confidential=bool(wish))
 
-    def _heard(self, day: str, time: str) -> datetime | None:
+    def _parse_report_time(self, day: str, time: str) -> datetime | None:
         heard = moment(day, time, twenty_four=self._twenty_four)
         intake.clean_moment(heard, self._now)
         return heard
 
-    def _nth(self, row: Row) -> int:
+    def _number_identical_row(self, row: Row) -> int:
         """Return a row's ordinal among identical rows; rows with the very same second count as one."""
         said = row.text("time") or row.text("day")
         earlier = self._alike[_like(row.texts)]
@@ -193,7 +195,7 @@ class VoicesImport:
         earlier.append(said)
         return nth
 
-    def _take(self, row: Row) -> str:
+    def _plan_message_row(self, row: Row) -> str:
         text = whole(row.text("title"), row.text("words"))
         if not row.text("words"):  # the title may say it
             row.faults.pop("words", None)
@@ -204,12 +206,14 @@ class VoicesImport:
                     _("%(number)s 的原话不是这样。原话不能改，要补充请在那一条里补。") % {"number": earlier.called},
                 )
             return "same"
-        row.read("words", "", _said, text)
+        row.parse_field("words", "", _said, text)
         day, time = row.text("day"), row.text("time")
-        heard = row.read(_date_column(day, time), None, self._heard, day, time)
-        found = row.read("community", None, self._whereabouts.find, *map(row.text, ("community", "where", "door")))
-        row.read("phone", None, refuse_identity_number, row.text("phone"))
-        nth = self._nth(row)
+        heard = row.parse_field(_date_column(day, time), None, self._parse_report_time, day, time)
+        found = row.parse_field(
+            "community", None, self._whereabouts.resolve_location, *map(row.text, ("community", "where", "door"))
+        )
+        row.parse_field("phone", None, refuse_identity_number, row.text("phone"))
+        nth = self._number_identical_row(row)
         if row.faults or found is None:
             return ""
         place, where = found
@@ -220,17 +224,17 @@ class VoicesImport:
         one = replace(one, category=filed_under(row.text("category")))
         one = one if one.sure or one.numbered else replace(one, nth=nth)
         reply = row.text(REPLY) or row.text(ENDED_WORDS)
-        one = self._read_ticket(replace(one, closed=row.text(ENDED), reply=reply), row)
-        if self._is_there(one):
+        one = self._add_ticket_details(replace(one, closed=row.text(ENDED), reply=reply), row)
+        if self._is_already_imported(one):
             return "same"
         if one.closed and self._by.ref != SYSTEM.ref and not self._by.can("matter.open", place.path):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
         self._rows.append(one)
         for key in {one.key, ticket(one.number)} - {""}:
-            self._seen[key].append(Earlier.in_list(one, _("第 %(line)s 行") % {"line": row.line}))
+            self._seen[key].append(Earlier.from_import_row(one, _("第 %(line)s 行") % {"line": row.line}))
         return "new"
 
-    def _is_there(self, one: Message) -> bool:
+    def _is_already_imported(self, one: Message) -> bool:
         """Return whether a message is already in the register or earlier in the list.
 
         Raises
@@ -241,7 +245,7 @@ class VoicesImport:
         changed = ""
         here = [*self._seen[one.key], *self._seen[ticket(one.number)]]
         for earlier in (*here, *in_register(one)):
-            outcome = earlier.compared(one)
+            outcome = earlier.compare_message(one)
             if outcome == Outcome.SAME:
                 self._still_waiting += [one.line] if one.closed and earlier.waiting else []
                 differs = one.due not in {None, earlier.due} or (one.confidential and not earlier.confidential)
@@ -259,9 +263,9 @@ class VoicesImport:
     def write(self, journal: Journal) -> None:
         """Record the validated messages as voices."""
         with writing(by=self._by, now=self._now):
-            journal.made([self._keep(one) for one in self._rows])
+            journal.track_created([self._record_voice(one) for one in self._rows])
 
-    def _keep(self, one: Message) -> Voice:
+    def _record_voice(self, one: Message) -> Voice:
         known = one.place if one.place.path != community_path(one.place.path) else None
         spotted = Where(one.where, known, for_unit=True)  # a hotline asks it for whoever goes there
         speaker = Speaker(name=one.name, phone=one.phone, home=one.home if one.spotted or not known else "")
@@ -300,7 +304,9 @@ def _counted(whole: Sheet, part: Sheet, mapped: Mapped) -> dict[tuple[str, ...],
     here = {line.cells[column].text for line in part.lines}
     for line in takewhile(lambda line: line.number < first, whole.lines):
         if line.cells[column].text in here:
-            texts = {one.code: one.cell(line.cells[mapped[one.code]]).text for one in VOICES if one.code in mapped}
+            texts = {
+                one.code: one.normalize_cell(line.cells[mapped[one.code]]).text for one in VOICES if one.code in mapped
+            }
             found[_like(texts)].append(texts.get("time") or texts.get("day") or "")
     return found
 

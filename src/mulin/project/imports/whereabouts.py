@@ -31,7 +31,7 @@ class Whereabouts:
         self._street = self._whole.name if self._whole else ""
         self._communities = [place for place in known if place.kind in COMMUNITIES]
 
-    def find(self, named: str, spot: str, home: str) -> tuple[Place, str]:
+    def resolve_location(self, named: str, spot: str, home: str) -> tuple[Place, str]:
         """Return the place that a row is about, and the location as the list words it.
 
         `spot` is where it happened, `home` where the caller lives: that counts only where no spot is written.
@@ -42,12 +42,12 @@ class Whereabouts:
             No community is named, none is called so, or it is another's to record for.
         """
         said = spot or home
-        community = self._called(named) if named else self._named_in(said)
+        community = self._get_community_by_name(named) if named else self._infer_community_from_address(said)
         if self._by.ref != SYSTEM.ref and not self._by.can("voice.record", community.path):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": community.title})
         asked = (community.path, said)
         if said and asked not in self._doors:
-            self._doors[asked] = self._door(community, said)
+            self._doors[asked] = self._find_address_place(community, said)
         door = self._doors.get(asked)
         for column, text in (("where", spot), ("door", home)):
             try:
@@ -56,18 +56,20 @@ class Whereabouts:
                 raise Wrong(column, str(refusal)) from refusal
         return door or community, fitting(said if spot or door is None else "", LONGEST)
 
-    def _called(self, named: str) -> Place:
+    def _get_community_by_name(self, named: str) -> Place:
         """Return a community by name, allowing the sub-district's name before it or its committee's after it.
 
         A sub-district's lists name the sub-district itself when no community is meant.
         """
-        if self._whole and self._atlas.called(named, (Kind.STREET,)):
+        if self._whole and self._atlas.find_place_by_name(named, (Kind.STREET,)):
             return self._whole
         short = (named.rpartition(self._street)[2] or named) if self._street else named
-        found = self._atlas.called(named, tuple(COMMUNITIES)) or self._atlas.called(short, tuple(COMMUNITIES))
-        return found or self._atlas.community(named, "community")
+        found = self._atlas.find_place_by_name(named, tuple(COMMUNITIES)) or self._atlas.find_place_by_name(
+            short, tuple(COMMUNITIES)
+        )
+        return found or self._atlas.get_community(named, "community")
 
-    def _named_in(self, text: str) -> Place:
+    def _infer_community_from_address(self, text: str) -> Place:
         """Return the community named in full in an address, else the list's chosen one, else one named in short."""
         whole = [place for place in self._communities if place.name in text]
         whole = [place for place in whole if not any(place.name in other.name for other in whole if other != place)]
@@ -82,7 +84,7 @@ class Whereabouts:
             return self._otherwise
         raise Wrong("community", _("请写是哪个社区（村）的。"))
 
-    def _door(self, community: Place, text: str) -> Place | None:
+    def _find_address_place(self, community: Place, text: str) -> Place | None:
         """Find the building or door of an address, ignoring the text before and after it."""
         if community.kind not in COMMUNITIES:
             return None

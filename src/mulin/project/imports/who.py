@@ -79,7 +79,7 @@ class Reader:
         self._by_floor = False  # it has floors in a column of their own
         self.numbered: dict[str, dict[str, str]] = defaultdict(dict)  # the list's names, by community and number
 
-    def survey(self, sheet: Sheet, mapped: Mapped) -> Listed:
+    def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> Listed:
         """Collect everybody in the whole list, with doors and phone numbers for names that occur more than once."""
         where = {"": self._community.path if self._community else ""}
         names = []
@@ -91,7 +91,7 @@ class Reader:
             said = line.cells[mapped["community"]].text if "community" in mapped else ""
             said = sheet.texts.get(line.number, {}).get("community", said)
             if said not in where:
-                place = self.atlas.called(said, tuple(COMMUNITIES))
+                place = self.atlas.find_place_by_name(said, tuple(COMMUNITIES))
                 where[said] = place.path if place else said
             name = name_key(sheet.texts.get(line.number, {}).get("name", line.cells[mapped["name"]].text))
             names.append(f"{where[said]}{name}")
@@ -104,9 +104,11 @@ class Reader:
         listed, often = Listed(names, bare=bare), Counter(names)
         for name, line in zip(names, sheet.lines, strict=True):
             if often[name] > 1:
-                cells = {one.code: one.cell(line.cells[mapped[one.code]]) for one in PEOPLE if one.code in mapped}
+                cells = {
+                    one.code: one.normalize_cell(line.cells[mapped[one.code]]) for one in PEOPLE if one.code in mapped
+                }
                 planned = {k: text for k, text in sheet.texts.get(line.number, {}).items() if k in {*ADDRESS, PLANNED}}
-                someone = self.read(Row({code: cell.text for code, cell in cells.items()} | planned))
+                someone = self.parse_person(Row({code: cell.text for code, cell in cells.items()} | planned))
                 if someone is not None:
                     listed.add(someone.said)
         return listed
@@ -115,48 +117,48 @@ class Reader:
         fields = [one for one in PEOPLE if one.code in ADDRESS and one.code in mapped]
         columns = ([line.cells[mapped[one.code]] for line in sheet.lines] for one in fields)
         for cells in dict.fromkeys(zip(*columns, strict=True)):
-            row = Row({one.code: one.cell(cell).text for one, cell in zip(fields, cells, strict=True)})
+            row = Row({one.code: one.normalize_cell(cell).text for one, cell in zip(fields, cells, strict=True)})
             with suppress(Wrong):  # reported when its row is read
                 door = join_door(row)
                 if (written := address.parse(door)) and written.unit:
-                    self.atlas.note_entrance(self._community_of(row), door)
+                    self.atlas.note_entrance(self._get_row_community(row), door)
 
-    def read(self, row: Row) -> Someone | None:
+    def parse_person(self, row: Row) -> Someone | None:
         """Parse the person that a row names; on errors, record them in the row and return None."""
-        name = row.read("name", "", _name, row.text("name"))
-        phone = row.read("phone", "", phones.listed, row.text("phone"))
-        year = row.read("birth_year", None, _year, row.text("birth_year"), self._now)
-        year = row.read("id_card", None, _year_of_card, row.text("id_card") or row.text(NUMBER), year, self._now)
-        number = row.read("source_key", "", _number, row.text("source_key"))
-        same = row.read("same", None, _same, row.text("same"))
-        home = row.read("community", None, self._home, row)
+        name = row.parse_field("name", "", _name, row.text("name"))
+        phone = row.parse_field("phone", "", phones.listed, row.text("phone"))
+        year = row.parse_field("birth_year", None, _year, row.text("birth_year"), self._now)
+        year = row.parse_field("id_card", None, _year_of_card, row.text("id_card") or row.text(NUMBER), year, self._now)
+        number = row.parse_field("source_key", "", _number, row.text("source_key"))
+        same = row.parse_field("same", None, _same, row.text("same"))
+        home = row.parse_field("community", None, self._get_cached_home, row)
         if row.faults or home is None:
             return None
         return Someone(name, home, phone, year, number, same)
 
-    def may(self, path: str) -> bool:
+    def may_edit_at(self, path: str) -> bool:
         """Return whether the importing user may register people at a place."""
         return self._by.ref == SYSTEM.ref or self._by.can(self._verb, path)
 
-    def need(self, path: str) -> None:
+    def require_edit_at(self, path: str) -> None:
         """Require the importing user to have permission to change records at a place."""
-        if not self.may(path):
+        if not self.may_edit_at(path):
             raise Wrong("community", _("这一位登记在别的社区。有了新的情况，请那边改。"))
 
-    def _home(self, row: Row) -> Home:
+    def _get_cached_home(self, row: Row) -> Home:
         written = tuple(map(row.text, (*ADDRESS, PLANNED)))
         if written not in self._homes:
-            self._homes[written] = self._find_home(row)
+            self._homes[written] = self._resolve_row_home(row)
         return self._homes[written]
 
-    def _community_of(self, row: Row) -> Place:
+    def _get_row_community(self, row: Row) -> Place:
         named = row.text("community")
-        community = self.atlas.community(named, "community") if named else self._community
+        community = self.atlas.get_community(named, "community") if named else self._community
         if community is None:
             raise Wrong("community", _("请写是哪个社区（村）的。"))
         return community
 
-    def _find_home(self, row: Row) -> Home:
+    def _resolve_row_home(self, row: Row) -> Home:
         door = join_door(row)
         if self._by_building and not row.text("building") and _BARE_DOOR.fullmatch(door):
             said = _("只有房号“%(door)s”，没有楼栋。楼栋只写在头一户或小标题里的，请每一行都写上。")
@@ -164,13 +166,13 @@ class Reader:
         if self._by_floor and (bare := _BARE_DOOR.fullmatch(row.text("door"))) and len(bare[1]) < 3:
             said = _("房号“%(door)s”没有带楼层，几层楼会变成一户。请写全，像 201 这样。")
             raise Wrong("door", said % {"door": bare[0]})
-        community = self._community_of(row)
+        community = self._get_row_community(row)
         if row.text(PLANNED):
             estate, number, name, unit, code = json.loads(row.text(PLANNED))
             home = self.atlas.plan_home(community, estate, name, address.Address(number, code, unit))
         else:
-            home = self.atlas.home(community, door, "door") if door else Home(community)
-        if not self.may(home.path):
+            home = self.atlas.resolve_address(community, door, "door") if door else Home(community)
+        if not self.may_edit_at(home.path):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": community.title})
         return home
 

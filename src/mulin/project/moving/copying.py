@@ -47,18 +47,18 @@ def carried() -> list[type[models.Model]]:
     ordered: list[type[models.Model]] = []
     seen: set[type[models.Model]] = set()
 
-    def visit(model: type[models.Model]) -> None:
+    def add_after_dependencies(model: type[models.Model]) -> None:
         if model in seen:
             return
         seen.add(model)
         for one in model._meta.concrete_fields:  # noqa: SLF001 - Django's documented options
             target = one.related_model
             if isinstance(target, type) and issubclass(target, models.Model) and target in everyone:
-                visit(target)
+                add_after_dependencies(target)
         ordered.append(model)
 
     for model in everyone:
-        visit(model)
+        add_after_dependencies(model)
     return ordered
 
 
@@ -145,13 +145,13 @@ def copy(source: str, target: str, progress: Progress) -> list[Table]:
     for model in every:
         name = model._meta.db_table  # noqa: SLF001
 
-        def told(rows: int, name: str = name) -> None:
+        def report_progress(rows: int, name: str = name) -> None:
             nonlocal done
             done += rows
             progress(name, done, size)
 
         progress(name, done, size)
-        found.append(fill(model, read(model, source), target, told))
+        found.append(fill(model, read(model, source), target, report_progress))
     return found
 
 

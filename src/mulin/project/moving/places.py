@@ -62,7 +62,7 @@ def place(url: str, schema: str) -> Place:
 def _fill(entry: dict[str, Any], progress: Progress) -> list[copying.Table]:
     at = ""
 
-    def told(name: str, done: int, size: int) -> None:
+    def report_progress(name: str, done: int, size: int) -> None:
         nonlocal at
         at = name
         progress(name, done, size)
@@ -71,8 +71,8 @@ def _fill(entry: dict[str, Any], progress: Progress) -> list[copying.Table]:
         try:
             with transaction.atomic(using=TARGET):
                 copying.empty(TARGET)
-                tables = copying.copy("default", TARGET, told)
-                search.rebuild(using=TARGET, progress=told)
+                tables = copying.copy("default", TARGET, report_progress)
+                search.rebuild(using=TARGET, progress=report_progress)
         except (DatabaseError, ValueError) as error:  # a NUL, a number or a text the target has no room for
             raise NotMoved(f"表 {at} 有一行目标库收不下。 A row of {at} does not fit: {error}") from error
         wrong = list(copying.differences(tables, TARGET))
@@ -98,7 +98,7 @@ class PostgresPlace:
         self.entry = database(self.working_url)
 
     @contextmanager
-    def _cursor(self) -> Iterator[Any]:
+    def _open_target_cursor(self) -> Iterator[Any]:
         with registered(self.entry):
             try:
                 with transaction.atomic(using=TARGET), connections[TARGET].cursor() as cursor:
@@ -114,7 +114,7 @@ class PostgresPlace:
 
     def prepare(self) -> None:
         """Create an empty temporary schema, refusing if the final schema is not empty."""
-        with self._cursor() as cursor:
+        with self._open_target_cursor() as cursor:
             if schemas.exists(cursor, self.schema) and not schemas.is_empty(cursor, self.schema):
                 raise NotMoved(f"schema {self.schema} 里已经有东西，不会覆盖。 The target schema is not empty.")
             cursor.execute(f'DROP SCHEMA IF EXISTS "{self.half}" CASCADE')
@@ -126,12 +126,12 @@ class PostgresPlace:
 
     def finish(self) -> None:
         """Move the copied data into the final schema in one transaction."""
-        with self._cursor() as cursor:
+        with self._open_target_cursor() as cursor:
             schemas.settle(cursor, source=self.half, target=self.schema)
 
     def forget(self) -> None:
         """Drop the temporary schema."""
-        with self._cursor() as cursor:
+        with self._open_target_cursor() as cursor:
             cursor.execute(f'DROP SCHEMA IF EXISTS "{self.half}" CASCADE')
 
 

@@ -22,7 +22,7 @@ class ClockWatch:
         self.last: tuple[datetime, float] | None = None
         self.jumped = False
 
-    def trusts(self, now: datetime, *, uptime: float) -> bool:
+    def is_clock_trusted(self, now: datetime, *, uptime: float) -> bool:
         """Return whether the current time is plausible enough to act on."""
         if self.last is None:  # a machine with a flat battery starts in the past, and its correction is no jump
             written = Entry.objects.order_by("-seq").values_list("at", flat=True).first()

@@ -137,10 +137,10 @@ class Presence:
             conflict = find_conflict()
             if not conflict:
                 with suppress(OSError):  # a full disk must not keep the worker from its work
-                    self.hold()
+                    self.announce_worker()
         return conflict
 
-    def hold(self) -> None:
+    def announce_worker(self) -> None:
         """Write the presence file and take the lock, again if a failover or a manual deletion removed them."""
         claim_store()
         if not servers.may_be_several():
@@ -156,9 +156,9 @@ class Presence:
         servers.hold_lock(token)
         self.token, self.held_by = token, connection.connection
 
-    def renew(self, now: datetime) -> str:
+    def renew_presence(self, now: datetime) -> str:
         """Renew the announcement, delete files left by stopped servers, and return any new conflict."""
-        self.hold()
+        self.announce_worker()
         if servers.may_be_several():
             tokens = servers.list_tokens()
             living = {file.name for token, file in _list_signs().items() if token in tokens}

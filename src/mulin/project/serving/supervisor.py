@@ -36,14 +36,14 @@ class Child:
     due: float = 0
     refused: bool = False
 
-    def look(self, now: float) -> None:
+    def poll_or_start(self, now: float) -> None:
         """Check whether the process has died, or start it if its restart is due."""
         if self.process is not None:
-            self.note_death(now)
+            self.schedule_restart_if_dead(now)
         elif now >= self.due:
             self.process, self.began = subprocess.Popen(self.command), now  # noqa: S603 - our own command
 
-    def note_death(self, now: float) -> None:
+    def schedule_restart_if_dead(self, now: float) -> None:
         """If the process has died, log its status and set the time of its next start."""
         status = self.process.poll() if self.process else None
         if status is None:
@@ -55,7 +55,7 @@ class Child:
         self.process, self.due = None, now + self.pause
         log.error("a child died with status %s; it starts again in %s s", status, int(self.pause))
 
-    def tell(self, number: int) -> None:
+    def send_signal(self, number: int) -> None:
         """Send the process a signal if it is alive."""
         if self.process is not None and self.process.poll() is None:
             self.process.send_signal(number)
@@ -69,11 +69,11 @@ def keep(commands: Sequence[Sequence[str]]) -> int:
     children = [Child(command) for command in commands]
     while not stop.is_set() and not any(child.refused for child in children):
         for child in children:
-            child.look(time.monotonic())
+            child.poll_or_start(time.monotonic())
         stop.wait(LOOK)
     for child in children:
-        child.note_death(time.monotonic())  # one that died since the last look did not fail to end
-        child.tell(signal.SIGTERM)
+        child.schedule_restart_if_dead(time.monotonic())  # one that died since the last look did not fail to end
+        child.send_signal(signal.SIGTERM)
     until = time.monotonic() + GRACE
     statuses = [_ended(child, until) for child in children]
     if any(child.refused for child in children):

@@ -64,7 +64,7 @@ def _meet_others(presence: Presence, clock: ClockWatch) -> None:
     """Publish this server's presence and backup status, and follow the other servers' backups."""
     try:
         now = timezone.now()
-        if conflict := presence.renew(now):
+        if conflict := presence.renew_presence(now):
             log.error("%s", conflict)
         if servers.may_be_several():
             server_reports.publish_server_report(now, worked_at=now.isoformat(), conflict=bool(conflict))
@@ -82,7 +82,7 @@ def _meet_others(presence: Presence, clock: ClockWatch) -> None:
 
 def _alert(alerts: Alerts, clock: ClockWatch) -> None:
     try:
-        alerts.look(timezone.now(), clock_jumped=clock.jumped)
+        alerts.send_due_alerts(timezone.now(), clock_jumped=clock.jumped)
     except Stopped:
         log.info("stopped while alerts were sent")
     except Exception:
@@ -93,7 +93,7 @@ def _alert(alerts: Alerts, clock: ClockWatch) -> None:
 def _tick(clock: ClockWatch) -> None:
     try:
         now = timezone.now()
-        if clock.trusts(now, uptime=time.monotonic()):
+        if clock.is_clock_trusted(now, uptime=time.monotonic()):
             (settings.HOME / SIGN).touch()
             tick(now)
         else:
@@ -114,16 +114,16 @@ def stop_on_signals() -> threading.Event:
     """
     stop = threading.Event()
 
-    def soon(*_: object) -> None:
+    def request_stop(*_: object) -> None:
         stop.set()
         signal.setitimer(signal.ITIMER_REAL, PATIENCE)
 
-    def now(*_: object) -> None:
+    def interrupt_job(*_: object) -> None:
         raise Stopped
 
     for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, soon)
-    signal.signal(signal.SIGALRM, now)
+        signal.signal(number, request_stop)
+    signal.signal(signal.SIGALRM, interrupt_job)
     return stop
 
 

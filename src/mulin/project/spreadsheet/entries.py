@@ -71,7 +71,7 @@ def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], 
         here = filled(line)
         why = "hidden" if line.number in grid.hidden else _why(line, here, width, wide.get(line.number, 0), found)
         if why != "hidden" and not _continues_entry(line, above, unfilled):
-            why = "unfilled" if unfilled.matches(line, here, found[-1] if found else None) else why
+            why = "unfilled" if unfilled.is_unfilled_row(line, here, found[-1] if found else None) else why
         if not why and describes_columns(line):
             why = "columns"
         if not why and line.cells[here[0]].text in known and 2 * hits(line, known) >= max(len(here), 4):
@@ -116,7 +116,7 @@ def _merged(grid: Grid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int
 def _continues_entry(line: Line, above: dict[int, tuple[int, Cell]], unfilled: UnfilledRows) -> bool:
     """Return whether a merged cell other than a place name reaches down into a row."""
     return any(
-        line.number <= bottom and cell.text and not unfilled.names_place(column)
+        line.number <= bottom and cell.text and not unfilled.is_place_column(column)
         for column, (bottom, cell) in above.items()
     )
 

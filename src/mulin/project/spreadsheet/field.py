@@ -68,7 +68,7 @@ class Field:
                 printed.append(str(self.label))
         return tuple(dict.fromkeys(map(head_key, (*printed, *self.heads))))
 
-    def cell(self, cell: Cell) -> Cell:
+    def normalize_cell(self, cell: Cell) -> Cell:
         """Normalise a cell for this field: blank words like 无, and restore a 3-12 that was turned into a date."""
         if self.may_lack and not self.required and cell.text.lower() in NOTHING:
             return cell._replace(text="", number=False, date=False)

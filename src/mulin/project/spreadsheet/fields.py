@@ -293,12 +293,16 @@ def read_heads(head: tuple[str, ...]) -> Heads:
 
 def guess(fields: tuple[Field, ...], head: tuple[str, ...]) -> dict[str, int]:
     """Map fields to columns by heading synonyms; each column is used once, and ambiguous fields are left out."""
-    return {code: columns[0] for code, columns in read_heads(head).find_columns(fields).items() if len(columns) == 1}
+    return {
+        code: columns[0]
+        for code, columns in read_heads(head).match_fields_to_columns(fields).items()
+        if len(columns) == 1
+    }
 
 
 def doubted(fields: tuple[Field, ...], head: tuple[str, ...]) -> dict[str, tuple[str, ...]]:
     """Return the fields that several columns could hold, with those columns' headings, for the user to choose."""
-    found = read_heads(head).find_columns(fields)
+    found = read_heads(head).match_fields_to_columns(fields)
     return {code: tuple(head[index] for index in columns) for code, columns in found.items() if len(columns) > 1}
 
 

@@ -48,11 +48,11 @@ class UnfilledRows:
         self._numbers = {column for column, key in keys.items() if _NUMBER_HEAD.fullmatch(key)}
         self._places = {column for column, key in keys.items() if _PLACE_HEAD.fullmatch(key)}
 
-    def names_place(self, column: int) -> bool:
+    def is_place_column(self, column: int) -> bool:
         """Return whether a column names the sub-district or community, which forms come prefilled with."""
         return column in self._places
 
-    def matches(self, line: Line, filled: Sequence[int], last_entry: Line | None) -> bool:
+    def is_unfilled_row(self, line: Line, filled: Sequence[int], last_entry: Line | None) -> bool:
         """Return whether a row, whose non-empty columns are `filled`, is a numbered but unfilled row."""
         if filled[0] not in self._numbers:
             return False

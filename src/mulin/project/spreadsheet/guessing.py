@@ -14,45 +14,51 @@ class Heads:
     def __init__(self, names: Sequence[str], keys: Sequence[str]) -> None:
         self.names, self.keys, self.people = names, keys, People(names, keys)
 
-    def find_named(self, field: Field, wanted: Collection[str]) -> list[int]:
+    def find_columns_named(self, field: Field, wanted: Collection[str]) -> list[int]:
         """Return the columns with one of the wanted headings, except those marked as somebody else's."""
         columns = (index for index, key in enumerate(self.keys) if key in wanted)
         return [index for index in columns if not is_anothers(self.names, index, field.others)]
 
-    def find_owners(self, field: Field, subject: int) -> dict[int, Owner]:
+    def find_column_owners(self, field: Field, subject: int) -> dict[int, Owner]:
         """Map every column that may hold a personal field to whose it is, likeliest first."""
         owners = {}
         for column in range(len(self.keys)):
-            if (role := self.people.find_role(column, field.keys)) is not None:
-                owner = self.people.find_owner(column, role, subject=subject, telephone=field.code == "phone")
+            if (role := self.people.find_column_role(column, field.keys)) is not None:
+                owner = self.people.classify_column_owner(
+                    column, role, subject=subject, telephone=field.code == "phone"
+                )
                 # The rows may be about the relative herself, if her column was chosen.
-                hers = self.people.find_neighbour(column) == subject and not ASIDE.search(self.names[column])
+                hers = self.people.find_preceding_name_column(column) == subject and not ASIDE.search(
+                    self.names[column]
+                )
                 anothers = not role and not hers and is_anothers(self.names, column, field.others)
                 owners[column] = Owner.OTHER if anothers else owner
-        return dict(sorted(owners.items(), key=lambda item: self._rank(field, *item)))
+        return dict(sorted(owners.items(), key=lambda item: self._rank_column(field, *item)))
 
-    def _rank(self, field: Field, column: int, owner: Owner) -> tuple[int, int]:
+    def _rank_column(self, field: Field, column: int, owner: Owner) -> tuple[int, int]:
         key = self.keys[column]
         return owner.value, field.keys.index(key) if key in field.keys else len(field.keys)
 
-    def find_personal(self, field: Field, subject: int) -> list[int]:
+    def find_personal_columns(self, field: Field, subject: int) -> list[int]:
         """Return the best column for a personal field of the people in column `subject`; several if they tie."""
-        owners = self.find_owners(field, subject).items()
-        ranks = {column: self._rank(field, column, one) for column, one in owners if one in {Owner.OWN, Owner.LIKELY}}
+        owners = self.find_column_owners(field, subject).items()
+        ranks = {
+            column: self._rank_column(field, column, one) for column, one in owners if one in {Owner.OWN, Owner.LIKELY}
+        }
         best = min(ranks.values(), default=None)
-        return self._prefer_plain([column for column, rank in ranks.items() if rank == best])
+        return self._prefer_unqualified_heading([column for column, rank in ranks.items() if rank == best])
 
-    def _prefer_plain(self, columns: list[int]) -> list[int]:
+    def _prefer_unqualified_heading(self, columns: list[int]) -> list[int]:
         plain = [index for index in columns if all("填" in aside for aside in ASIDE.findall(self.names[index]))]
         return plain if len(plain) == 1 else columns
 
     def _find_by_name(self, field: Field, names: Sequence[str], taken: Collection[int]) -> list[int]:
         for wanted in [names] if field.alone else [(name,) for name in names]:
-            if columns := [index for index in self.find_named(field, wanted) if index not in taken]:
-                return self._prefer_plain(columns)
+            if columns := [index for index in self.find_columns_named(field, wanted) if index not in taken]:
+                return self._prefer_unqualified_heading(columns)
         return []
 
-    def _find_subject(self, columns: list[int]) -> list[int]:
+    def _find_subject_columns(self, columns: list[int]) -> list[int]:
         """Return the columns that may name the row's person; beside a household head's column, either may."""
         roles = self.people.roles
         subjects = [column for column, role in roles.items() if is_subject(role)]
@@ -61,16 +67,18 @@ class Heads:
         unknown = [column for column, role in roles.items() if role and not is_family(role) and not is_contact(role)]
         return subjects or unknown
 
-    def find_columns(self, fields: Sequence[Field]) -> dict[str, list[int]]:
+    def match_fields_to_columns(self, fields: Sequence[Field]) -> dict[str, list[int]]:
         """Map each field to its matching columns; several if the headings do not decide between them."""
         found: dict[str, list[int]] = {}
         taken: set[int] = set()
         for field in fields:
             if field.personal and len(found.get("name", ())) == 1:
-                columns = [column for column in self.find_personal(field, found["name"][0]) if column not in taken]
+                columns = [
+                    column for column in self.find_personal_columns(field, found["name"][0]) if column not in taken
+                ]
             else:
                 columns = self._find_by_name(field, field.keys, taken)
-            if columns := self._find_subject(columns) if field.person else columns:
+            if columns := self._find_subject_columns(columns) if field.person else columns:
                 found[field.code] = columns
                 taken.update(columns)
         for field in fields:

@@ -76,6 +76,6 @@ class Sheet:
     texts: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
     faults: Mapping[int, Mapping[str, str]] = field(default_factory=dict)
 
-    def part(self, start: int, end: int) -> Sheet:
+    def slice_rows(self, start: int, end: int) -> Sheet:
         """Return a range of the sheet's rows as a sheet of its own."""
         return replace(self, lines=self.lines[start:end], partial=self.partial or bool(start) or end < len(self.lines))

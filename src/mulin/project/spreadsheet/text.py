@@ -97,7 +97,7 @@ def _separator(text: str) -> str:
     if text.partition("\n")[0].strip('\r"') in known:  # one column: a Chinese comma in it is no separator
         return ","
 
-    def even(sign: str) -> tuple[bool, int, int]:
+    def score_separator(sign: str) -> tuple[bool, int, int]:
         try:
             rows = list(islice(csv.reader(io.StringIO(text[:20_000], newline=""), delimiter=sign), 20))
         except csv.Error:
@@ -107,4 +107,4 @@ def _separator(text: str) -> str:
         usual = max(set(counts), key=counts.count) if counts else 0
         return any(count > 1 for count in found), counts.count(usual) if usual else 0, usual
 
-    return max(_SEPARATORS, key=even)
+    return max(_SEPARATORS, key=score_separator)

@@ -110,7 +110,7 @@ class People:
             ):
                 self.roles[column] = _normal(key)  # those others head columns of ticks
 
-    def find_role(self, column: int, names: Collection[str]) -> str | None:
+    def find_column_role(self, column: int, names: Collection[str]) -> str | None:
         """Return the role in a column's heading, such as 户主 for 户主电话; None if it matches none of `names`."""
         key = self._keys[column]
         if key in names:
@@ -118,11 +118,11 @@ class People:
         prefixes = (_normal(key.removesuffix(name)) for name in names if len(name) > 1 and key.endswith(name))
         return next((role for role in prefixes if _ROLE.fullmatch(role) or role in self.roles.values()), None)
 
-    def find_neighbour(self, column: int) -> int | None:
+    def find_preceding_name_column(self, column: int) -> int | None:
         """Return the nearest name column to the left of a column."""
         return max((other for other in self.roles if other < column), default=None)
 
-    def find_owner(self, column: int, role: str, *, subject: int, telephone: bool = False) -> Owner:
+    def classify_column_owner(self, column: int, role: str, *, subject: int, telephone: bool = False) -> Owner:
         """Decide whose a column is, given that the rows are about the people in column `subject`."""
         own = self.roles.get(subject, "")
         if role:

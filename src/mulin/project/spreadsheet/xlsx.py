@@ -44,12 +44,12 @@ class Workbook:
         self._struck: set[str] = set()  # numbers of styles, as cells name them
         self._seen: dict[str, Cell] = {}
 
-    def _part(self, name: str) -> Any:
+    def _open_zip_member(self, name: str) -> Any:
         return self._zip.open(self._names[name.lower()])
 
-    def _each(self, name: str, *tags: str) -> Iterator[Any]:
+    def _stream_elements(self, name: str, *tags: str) -> Iterator[Any]:
         """Yield the matching elements of an XML member one at a time, freeing each before the next."""
-        with self._part(name) as file:
+        with self._open_zip_member(name) as file:
             wanted = [f"{{*}}{tag}" for tag in tags]
             for _event, element in etree.iterparse(file, tag=wanted, resolve_entities=False, huge_tree=True):
                 yield element
@@ -61,31 +61,31 @@ class Workbook:
         """Return the workbook's worksheets, in order."""
         targets = {
             one.get("Id"): one.get("Target")
-            for one in self._each("xl/_rels/workbook.xml.rels", "Relationship")
+            for one in self._stream_elements("xl/_rels/workbook.xml.rels", "Relationship")
             if one.get("Type", "").endswith("/worksheet")
         }
         found = []
-        for one in self._each("xl/workbook.xml", "workbookPr", "sheet"):
+        for one in self._stream_elements("xl/workbook.xml", "workbookPr", "sheet"):
             if one.tag.endswith("workbookPr"):
                 self._epoch = MAC_EPOCH if one.get("date1904") in {"1", "true"} else WINDOWS_EPOCH
             elif target := targets.get(one.get(_REF) or one.get(_STRICT_REF)):
                 path = target[1:] if target.startswith("/") else posixpath.normpath(f"xl/{target}")
                 hidden = one.get("state", "visible") != "visible"
-                found.append(Part(one.get("name", ""), hidden, partial(self._grid, path)))
+                found.append(Part(one.get("name", ""), hidden, partial(self._read_sheet_grid, path)))
         return found
 
-    def _shared(self) -> list[Cell]:
+    def _load_shared_strings(self) -> list[Cell]:
         if self._texts is None:
             there = "xl/sharedstrings.xml" in self._names
-            found = self._each("xl/sharedStrings.xml", "si") if there else ()
+            found = self._stream_elements("xl/sharedStrings.xml", "si") if there else ()
             self._texts = [cells.of_text(_words(one)) for one in found]
         return self._texts
 
-    def _styles(self) -> list[str]:
+    def _load_number_formats(self) -> list[str]:
         if not self._formats and "xl/styles.xml" in self._names:
             own: dict[int, str] = {}
             struck: set[str] = set()
-            for one in self._each("xl/styles.xml", "numFmts", "fonts", "cellXfs"):
+            for one in self._stream_elements("xl/styles.xml", "numFmts", "fonts", "cellXfs"):
                 if one.tag.endswith("numFmts"):
                     own = {int(form.get("numFmtId")): form.get("formatCode", "") for form in one}
                 elif one.tag.endswith("fonts"):
@@ -96,10 +96,10 @@ class Workbook:
                     self._formats = [cells.format_of(number, own.get(number, "")) for number in numbers]
         return self._formats
 
-    def _grid(self, path: str, most: int) -> Grid:
+    def _read_sheet_grid(self, path: str, most: int) -> Grid:
         grid, number = Grid(), 0
-        texts, formats = self._shared(), self._styles()
-        for one in self._each(path, "row", "mergeCell", "col"):
+        texts, formats = self._load_shared_strings(), self._load_number_formats()
+        for one in self._stream_elements(path, "row", "mergeCell", "col"):
             if not one.tag.endswith("row"):
                 _note_layout(grid, one)
                 continue
@@ -108,7 +108,7 @@ class Workbook:
             column = -1
             for cell in one:
                 column = _column(cell.get("r")) if cell.get("r") else column + 1
-                if not len(cell) or (found := self._cell(cell, texts, formats)) is cells.EMPTY:
+                if not len(cell) or (found := self._read_cell(cell, texts, formats)) is cells.EMPTY:
                     continue
                 if column >= MOST_COLUMNS:
                     grid.far = grid.far or number
@@ -124,7 +124,7 @@ class Workbook:
                     grid.hidden.add(number)
         return grid
 
-    def _cell(self, cell: Any, texts: list[Cell], formats: list[str]) -> Cell:
+    def _read_cell(self, cell: Any, texts: list[Cell], formats: list[str]) -> Cell:
         kind, (value, formula) = cell.get("t", "n"), _parsed(cell)
         if kind == "s":
             return texts[int(value)] if value else cells.EMPTY
@@ -134,9 +134,9 @@ class Workbook:
         if kind == "n":
             style = int(cell.get("s") or 0)
             return cells.of_number(float(value), formats[style] if style < len(formats) else "General", self._epoch)
-        return self._said(kind, value)
+        return self._read_non_numeric_cell(kind, value)
 
-    def _said(self, kind: str, value: str) -> Cell:
+    def _read_non_numeric_cell(self, kind: str, value: str) -> Cell:
         if kind == "b":
             return cells.of_truth(value == "1")
         if kind == "e":

@@ -65,7 +65,7 @@ class Alerts:
         self.minutes = 0
         self.sent: dict[tuple[str, str], date] = {}
 
-    def look(self, now: datetime, *, clock_jumped: bool = False) -> None:
+    def send_due_alerts(self, now: datetime, *, clock_jumped: bool = False) -> None:
         """Send any due alerts; called each minute. None is sent at night, and a failed one is retried."""
         self.minutes += 1
         if self.minutes % EVERY or not recipients() or rules.awake(now) != now:

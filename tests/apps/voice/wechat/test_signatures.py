@@ -30,9 +30,9 @@ def phone(request, settings, world):
 def test_wechats_published_examples():
     envelope = Envelope("wxba5fad812f8e6fb9", "AAAAA", "A" * 43)
     query = {"signature": "f464b24fc39322e44b38aa78f5edd27bd1441696", "timestamp": "1714036504", "nonce": "1514711492"}
-    envelope.verify(query, datetime.fromtimestamp(1714036504, UTC))
+    envelope.verify_signature(query, datetime.fromtimestamp(1714036504, UTC))
     query = {"msg_signature": "046e02f8204d34f8ba5fa3b1db94908f3df2e9b3", "timestamp": "1714112445"}
-    envelope.verify({**query, "nonce": "415670741"}, datetime.fromtimestamp(1714112445, UTC), EXAMPLE)
+    envelope.verify_signature({**query, "nonce": "415670741"}, datetime.fromtimestamp(1714112445, UTC), EXAMPLE)
     assert envelope.decrypt(EXAMPLE).endswith(b'"Event":"debug_demo","debug_str":"hello world"}')
 
 

@@ -43,7 +43,7 @@ def break_glass(*, person: Person, reason: str, by: Viewer, now: datetime) -> Em
         row = Emergency.objects.create(
             person=person, reason=reason, opened_by=by.ref, opened_at=now, until=now + OPEN_FOR
         )
-        acts.say("glass_broken", why=reason)
+        acts.add_entry("glass_broken", why=reason)
         number, home = acts.thread.number, community_path(person.place_path)
         why = {"who": by.name, "why": row.get_reason_display(), "hours": OPEN_FOR // timedelta(hours=1)}
         notifications.tell(

@@ -29,7 +29,7 @@ def show(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewer, now: 
         need(file.content_type == "image/jpeg", _("这里只放照片。"))
         row.photo, row.photo_agreed_at = file, now
         row.save(update_fields=["photo", "photo_agreed_at"])
-        acts.say("face_shown", files=[file.sha256])
+        acts.add_entry("face_shown", files=[file.sha256])
 
 
 def drop(*, row: Contact | Helper, by: Viewer, now: datetime) -> None:

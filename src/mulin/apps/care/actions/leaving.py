@@ -96,7 +96,7 @@ def keep_apart(*, helper: Helper, person: Person, side: str, reason: str, by: Vi
         row = Ban.objects.create(helper=helper, person=person, side=side, reason=sealed, set_at=now, set_by=by.ref)
         for pair in Pair.objects.filter(helper=helper, person=person, state__in=OPEN):
             close(pair, Pair.End.BANNED, now)
-        acts.say("kept_apart", **told)
+        acts.add_entry("kept_apart", **told)
     return row
 
 

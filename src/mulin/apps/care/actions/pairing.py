@@ -54,7 +54,7 @@ def put_down(
             made_by=by.ref,
         )
         households = public(len(found.lines) + len(found.alone))
-        acts.say("pairs_proposed", run=str(run.uuid), households=households, proven=found.is_best)
+        acts.add_entry("pairs_proposed", run=str(run.uuid), households=households, proven=found.is_best)
     return run
 
 
@@ -103,7 +103,7 @@ def adopt(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ())
             for line in wanted
             if line.home in homes and line.helper in helpers and (line.helper, homes[line.home]) not in barred
         )
-        acts.say("pairs_adopted", run=str(row.uuid), asked=public(len(made)))
+        acts.add_entry("pairs_adopted", run=str(row.uuid), asked=public(len(made)))
     return made
 
 
@@ -111,7 +111,7 @@ def drop(*, run: Run, by: Viewer, now: datetime) -> None:
     """Discard a pairing run without creating its pairs."""
     gate.need(by, VERB, run)
     with acting(run.place_path, by=by, now=now) as acts:
-        acts.say("pairs_dropped", run=str(_settle(run, Run.State.DROPPED, by, now).uuid))
+        acts.add_entry("pairs_dropped", run=str(_settle(run, Run.State.DROPPED, by, now).uuid))
 
 
 def need_side(by: Viewer, pair: Pair, side: str) -> None:

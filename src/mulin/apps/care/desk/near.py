@@ -75,7 +75,7 @@ def contacts(request: Request) -> HttpResponse:
         note=_("姓名和电话在“有事找谁”公开，也印在门卡上。"),
         icon="plus",
     )
-    rows = Contact.objects.filter(viewer.scope(VERB), ends_on=None).select_related("place")
+    rows = Contact.objects.filter(viewer.build_scope_filter(VERB), ends_on=None).select_related("place")
     listing = Listing(
         title=CONTACTS,
         subtitle=_("居民在“有事找谁”和门卡上看到的。网格员在“网格”里指定就行"),

@@ -39,7 +39,7 @@ VERB = needing.VERB
 def _get(request: Request, uuid: UUID) -> tuple[Viewer, Person]:
     viewer = request.viewer
     # More people may read a person than her needs, so the verb must hold where she lives.
-    rows = Person.objects.filter(viewer.scope(VERB)).select_related("place", "helper")
+    rows = Person.objects.filter(viewer.build_scope_filter(VERB)).select_related("place", "helper")
     return viewer, gate.get(rows, viewer, "read", uuid=uuid)
 
 

@@ -77,7 +77,7 @@ def list_helpers(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("帮扶人名单"),
         parent=link_overview(),
-        rows=gate.visible(rows.filter(viewer.scope(pairs.VERB, "person__place_path")), viewer, "list"),
+        rows=gate.visible(rows.filter(viewer.build_scope_filter(pairs.VERB, "person__place_path")), viewer, "list"),
         prepare=log_rows(lambda row: row.person, viewer),
         filters=[
             SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name"]),

@@ -69,7 +69,7 @@ def build_start_action(
     now, (label, days) = timezone.now(), LABELS[kind]
     today, homes, grids = local_day(now), {community_path(one.place_path) for one in people}, GridMap()
     handlers = {viewer.ref: viewer.name} | (list_candidates(homes, today)[min(homes)] if len(homes) == 1 else {})
-    by_grid = len(homes) > 1 or (kind != Round.Kind.CALL and any(grids.find(one.place_path) for one in people))
+    by_grid = len(homes) > 1 or (kind != Round.Kind.CALL and any(grids.find_grid(one.place_path) for one in people))
     initial = {
         "title": _("%(day)s%(kind)s") % {"day": short_day(today), "kind": kind.label},
         "due_on": today + timedelta(days=days),
@@ -101,7 +101,7 @@ def start_round(request: Request, kind: str) -> HttpResponse:
     for name in ("do", "page"):
         query.pop(name, None)
     back, asked = reverse("people:list", query=query), ResidentQuery(request, timezone.now())
-    rows = asked.select_people().filter(viewer.scope(VERB), left_on=None).select_related("place")
+    rows = asked.select_people().filter(viewer.build_scope_filter(VERB), left_on=None).select_related("place")
     if ticked:
         rows = rows.filter(uuid__in=list(filter(None, ticked)))
     is_narrowed = ticked or asked.selection.conditions or query.get("q")

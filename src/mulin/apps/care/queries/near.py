@@ -57,7 +57,7 @@ def list_grid_contacts(grids: Iterable[Grid]) -> list[Contact]:
 
 def find_grid_contact(path: str) -> Contact | None:
     """Return the worker of the grid that contains a place path as an unsaved contact, or None."""
-    grid = GridMap().find(path)
+    grid = GridMap().find_grid(path)
     return next(iter(list_grid_contacts([grid])), None) if grid else None
 
 
@@ -94,7 +94,7 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
     if not grids:
         return []
     links = GridPlace.objects.filter(grid__community=community).select_related("place__parent__parent")
-    places, own = defaultdict[int, list[Place]](list), GridMap().find(home)
+    places, own = defaultdict[int, list[Place]](list), GridMap().find_grid(home)
     for link in links:
         places[link.grid_id].append(link.place)
     found = [
@@ -168,7 +168,7 @@ def measured(places: Iterable[Place], now: datetime) -> list[Near]:
         here, all_ = named.get(place.path, []), doors.get(place.path, [])
         with_name = sum(
             any(door.startswith(path) for path, _swift in here)
-            or bool((grid := grids.find(door)) and grid.pk in staffed)
+            or bool((grid := grids.find_grid(door)) and grid.pk in staffed)
             for door in all_
         )
         quick = sum(any(swift and door.startswith(path) for path, swift in here) for door in all_)
@@ -190,5 +190,5 @@ def opened(viewer: Viewer) -> QuerySet[Emergency]:
 
 def to_look_at(viewer: Viewer) -> QuerySet[Emergency]:
     """Return the unreviewed emergency accesses that others opened in the places the viewer reviews."""
-    rows = Emergency.objects.filter(viewer.scope("care.trust", "person__place_path"), seen_at=None)
+    rows = Emergency.objects.filter(viewer.build_scope_filter("care.trust", "person__place_path"), seen_at=None)
     return rows.exclude(opened_by=viewer.ref)

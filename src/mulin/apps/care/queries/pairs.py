@@ -24,7 +24,7 @@ RUNNING = (Visit.State.PLANNED, Visit.State.BEGUN)
 
 def arranged(viewer: Viewer) -> QuerySet[Pair]:
     """Return the pairs in the places where the viewer is a care worker."""
-    return Pair.objects.filter(viewer.scope(VERB, "person__place_path"))
+    return Pair.objects.filter(viewer.build_scope_filter(VERB, "person__place_path"))
 
 
 @dataclass(frozen=True)
@@ -87,7 +87,9 @@ def listed(viewer: Viewer, which: str, today: date) -> QuerySet[Pair]:
 def alone(viewer: Viewer) -> QuerySet[Assessment]:
     """Return the assessments of residents who need a helper and have none, highest risk first."""
     paired = Pair.objects.filter(person=OuterRef("person"), state__in=OPEN)
-    rows = Assessment.objects.filter(viewer.scope(VERB, "person__place_path"), ended_at=None, person__left_on=None)
+    rows = Assessment.objects.filter(
+        viewer.build_scope_filter(VERB, "person__place_path"), ended_at=None, person__left_on=None
+    )
     return rows.exclude(Exists(paired)).select_related("person__place").order_by("-risk", "assessed_on", "pk")
 
 

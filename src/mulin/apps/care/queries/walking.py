@@ -56,7 +56,7 @@ def seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDAr
     table = np.full((len(homes), len(helpers)), -1, np.int64)
     rows, columns = ([at for at, path in enumerate(paths) if path in placed] for paths in (homes, helpers))
     if known and rows and columns:
-        cost = known.once("care", lambda: reach.costs(known.net, reach.walkers()["adult"]))
+        cost = known.memoize("care", lambda: reach.costs(known.net, reach.walkers()["adult"]))
         to, start = (
             known.doors.take(np.array([placed[paths[at]] for at in those], np.int64))
             for paths, those in ((homes, rows), (helpers, columns))

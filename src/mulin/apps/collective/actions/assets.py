@@ -29,17 +29,17 @@ class Inventory:
             self._named[name_key(row.name)].append(row)
             self._coded[name_key(row.code)].append(row)
 
-    def coded(self, code: str) -> list[Asset]:
+    def list_by_code(self, code: str) -> list[Asset]:
         """Return the assets with this code; an empty code matches none."""
         return self._coded.get(name_key(code), []) if name_key(code) else []
 
-    def called(self, name: str) -> list[Asset]:
+    def list_by_name(self, name: str) -> list[Asset]:
         """Return the assets with this name."""
         return self._named.get(name_key(name), [])
 
-    def known(self, code: str, name: str, where: str) -> Asset | None:
+    def find_matching_asset(self, code: str, name: str, where: str) -> Asset | None:
         """Return the asset matching a code, else a name and optional location; refuse an ambiguous match."""
-        if coded := self.coded(code):
+        if coded := self.list_by_code(code):
             coded = [row for row in coded if name_key(row.name) == name_key(name)] or coded
             names = _("、").join(row.name for row in coded[:5])
             need(
@@ -47,7 +47,7 @@ class Inventory:
                 _("编号是“%(code)s”的资产不止一项（%(names)s），请写名称。") % {"code": code, "names": names},
             )
             return coded[0]
-        found = [row for row in self.called(name) if not (code and row.code)]
+        found = [row for row in self.list_by_name(name) if not (code and row.code)]
         if where:
             there = [row for row in found if name_key(row.where) == name_key(where)]
             found = there or [row for row in found if not row.where]
@@ -55,9 +55,9 @@ class Inventory:
             raise Refusal(_("叫“%(name)s”的资产不止一项，请写编号。") % {"name": name})
         return found[0] if found else None
 
-    def named(self, text: str) -> Asset:
+    def get_by_code_or_name(self, text: str) -> Asset:
         """Return the asset with this code or name, or refuse if there is none."""
-        found = self.known(text if self.coded(text) else "", text, "")
+        found = self.find_matching_asset(text if self.list_by_code(text) else "", text, "")
         if found is None:
             raise Refusal(_("资产清单里没有“%(text)s”。请先导入资产，再照那里的编号或名称写。") % {"text": text[:40]})
         return found
@@ -86,7 +86,7 @@ def list_assets(
 def note(*, books: Books, said: Mapping[str, Any], by: Viewer, now: datetime, key: str = "") -> None:
     """Add an asset, or update the one with the same code or name; empty fields keep their values."""
     with books_transaction(books, by=by, now=now):
-        row = Inventory(books).known(said["code"], said["name"], said["where"]) or Asset()
+        row = Inventory(books).find_matching_asset(said["code"], said["name"], said["where"]) or Asset()
         for name, value in said.items():
             if value:
                 setattr(row, name, value)

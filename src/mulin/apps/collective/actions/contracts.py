@@ -40,13 +40,13 @@ class Lettings:
         for row in books.contracts.filter(state=State.SIGNED).annotate(asset=F("assets")).select_related("thread"):
             self.of[row.asset].append(row)
 
-    def admit(self, row: Contract, assets: Sequence[Asset]) -> None:
+    def validate_and_reserve(self, row: Contract, assets: Sequence[Asset]) -> None:
         """Refuse an invalid contract; otherwise fill in its derived fields and mark its assets as leased."""
         need(assets, _("请选租的是哪些资产。"))
         need(OLDEST <= row.starts_on < row.ends_on, _("结束的日子要在开始的日子以后。"))
         need(row.ends_on.year - row.starts_on.year <= LONGEST_LISTED, _("请核对起止的年份。"))
         need(rent.yearly_on(row.terms, row.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
-        self._by_ground(row, assets)
+        self._validate_legal_basis(row, assets)
         taken = [] if row.state == State.DROPPED else assets  # an old contract that is listed as ended takes nothing
         for asset in taken:
             for other in self.of[asset.pk]:
@@ -63,7 +63,7 @@ class Lettings:
         for asset in taken:
             self.of[asset.pk].append(row)
 
-    def _by_ground(self, row: Contract, assets: Sequence[Asset]) -> None:
+    def _validate_legal_basis(self, row: Contract, assets: Sequence[Asset]) -> None:
         if row.ground == Ground.HOUSEHOLDS:
             farmed = all(asset.kind in {Asset.Kind.LAND, Asset.Kind.POND} for asset in assets)
             need(farmed and self.books.has_members, _("只有村里的土地和水面才有家庭承包。"))
@@ -140,7 +140,7 @@ def write(*, books: Books, contracts: Sequence[Written], by: Viewer, now: dateti
             return list(books.contracts.filter(thread__number=held.earlier_result))
         lettings = Lettings(books, held.today)
         for row, assets in contracts:
-            lettings.admit(row, assets)
+            lettings.validate_and_reserve(row, assets)
             if row.state != State.DROPPED:
                 row.state = State.DRAFT if row.ground == Ground.RESOLUTION else State.SIGNED
             row.arrears_on = held.today if row.arrears else None
@@ -182,7 +182,10 @@ def _allowed_from(held: BooksTransaction, row: Contract, minutes: str, minutes_o
     if row.in_force_on:
         since, aside = row.in_force_on, bool(row.insider) and _stood_aside(row)
     else:
-        need(is_small(row, LocalRule.on(held.today)), _("还没有关于这份合同的生效决议，不能开始。请先交会议决定。"))
+        need(
+            is_small(row, LocalRule.get_in_force(held.today)),
+            _("还没有关于这份合同的生效决议，不能开始。请先交会议决定。"),
+        )
         if not minutes or minutes_on is None or minutes_on > held.today:
             raise Refusal(_("小额合同凭理事会或业委会的纪要：请写哪天开的会、记在哪里。"))
         since, row.ground, row.minutes, row.decided_on = minutes_on, Ground.MINUTES, minutes, minutes_on
@@ -214,7 +217,7 @@ def sign(
         need(signed_on <= held.today, _("签字的日子不能在将来。"))
         need(starts_on >= row.starts_on, _("不能比草案上写的更早开始。"))
         row.starts_on = starts_on
-        Lettings(held.books, held.today).admit(row, list(row.assets.all()))
+        Lettings(held.books, held.today).validate_and_reserve(row, list(row.assets.all()))
         since = _allowed_from(held, row, minutes, minutes_on, aside=aside)
         said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
         need(min(signed_on, starts_on) >= since, said % {"day": day(since)})

@@ -62,7 +62,7 @@ class Rolls:
                 self._named[books.pk][name_key(row.name)].append(row)
         return self._named[books.pk][name_key(name)]
 
-    def find_same(self, books: Books, row: Stake) -> list[Stake]:
+    def list_same_member_stakes(self, books: Books, row: Stake) -> list[Stake]:
         """Return the stakes in these books that belong to the same member as `row`.
 
         Unless both are linked to residents, namesakes are told apart only by different households.
@@ -75,14 +75,18 @@ class Rolls:
             and (one.household == row.household or not (one.household and row.household))
         ]
 
-    def admit(self, books: Books, row: Stake) -> None:
+    def validate_new_stake(self, books: Books, row: Stake) -> None:
         """Refuse a member's second stake in these books or another village; a hamlet's and its village's coexist."""
         need(books.has_members, NO_STAKES)
         row.books, row.place_path = books, books.place_path
         need(row.kind != Stake.Kind.KEPT or row.household, NO_HOUSEHOLD)
         if row.kind == Stake.Kind.COLLECTIVE:
             need(not (row.person_id or row.household or row.account), _("集体股不属于哪个人、哪一户，也没有账号。"))
-        same = [one for one in self.find_same(books, row) if one.ends_on is None or one.ends_on >= row.starts_on]
+        same = [
+            one
+            for one in self.list_same_member_stakes(books, row)
+            if one.ends_on is None or one.ends_on >= row.starts_on
+        ]
         need(not same, _("%(name)s那时已经在成员名单上了。") % {"name": row.name})
         self.list_namesakes(books, row.name).append(row)
         if row.person_id is None:
@@ -105,7 +109,7 @@ def _need_other_hands(row: Stake, by: Viewer) -> None:
 def need_free_start(row: Stake, was: date, by: Viewer) -> None:
     """Check a stake's corrected start date against the member's earlier stakes, as for a new stake."""
     _need_other_hands(row, by)
-    Rolls([row.person_id] if row.person_id else [], before=was).admit(row.books, row)
+    Rolls([row.person_id] if row.person_id else [], before=was).validate_new_stake(row.books, row)
 
 
 def _choose_payees(books: Books, rows: Sequence[Stake]) -> None:
@@ -130,7 +134,7 @@ def admit(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key
         rolls = Rolls(list(people.select_for_update(no_key=True).values_list("pk", flat=True)))
         for row in rows:
             _need_other_hands(row, by)
-            rolls.admit(books, row)
+            rolls.validate_new_stake(books, row)
         _choose_payees(books, rows)
         Stake.objects.bulk_create(rows, batch_size=500)
         held.record_row_hashes(books.thread, "members_admitted", rows)

@@ -72,7 +72,7 @@ def post(*, statement: Statement, on: date, where: str, photo: bytes, by: Viewer
         audience = Attachment.PUBLIC if account else Attachment.STAFF
         row.photo = attachments.keep(row.thread, photo, role="posted", audience=audience, now=now)
         row.posted_on, row.where = on, where
-        row.objections_on = on + timedelta(days=LocalRule.on(on).objection_days)
+        row.objections_on = on + timedelta(days=LocalRule.get_in_force(on).objection_days)
         row.thread.state = "posted"
         held.save_with_entry(row, "statement_posted", sha256=row.sha256, photo=row.photo.sha256)
         posted, was = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None), books.next_on

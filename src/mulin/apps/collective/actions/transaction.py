@@ -39,7 +39,7 @@ class BooksTransaction(ActionTransaction):
         alike = {"kind": kind, "place_path": group.place_path, "holder": group.name, "holder_ref": str(group.uuid)}
         threads = [Thread(title=title[:200], state=state, public=True, **alike) for title, state in faces]
         if threads:
-            self.writer.open_many(threads, place_code=group.place_path.split("/")[1], year=self.today.year)
+            self.writer.open_threads(threads, place_code=group.place_path.split("/")[1], year=self.today.year)
             self.store_result(threads[-1].number)
         return threads
 
@@ -48,13 +48,13 @@ class BooksTransaction(ActionTransaction):
     ) -> None:
         """Write a register entry with the hashes of saved rows; a deleted row (`gone`) gets an empty hash."""
         hashes = {str(row.uuid): row.digest() for row in rows} | {str(row.uuid): "" for row in gone}
-        self.writer.entry(thread, verb, {"rows": hashes, **more})
+        self.writer.add_entry(thread, verb, {"rows": hashes, **more})
 
     def save_with_entry(self, row: Any, verb: str, **more: Any) -> None:
         """Save a row that has its own thread, record its hash in the register and update the thread's state."""
         row.save()
         self.record_row_hashes(row.thread, verb, [row], **more)
-        self.writer.face(row.thread, state=getattr(row, "state", row.thread.state))
+        self.writer.update_thread(row.thread, state=getattr(row, "state", row.thread.state))
 
 
 @contextmanager

@@ -180,11 +180,11 @@ class LocalRule(models.Model):
     set_by = models.CharField(max_length=60)
 
     @classmethod
-    def begun(cls, day: date) -> models.QuerySet[LocalRule]:
+    def list_started_by(cls, day: date) -> models.QuerySet[LocalRule]:
         """Return the rules that have started by a day, the one in force first."""
         return cls.objects.filter(starts_on__lte=day).order_by("-starts_on", "-pk")
 
     @classmethod
-    def on(cls, day: date) -> LocalRule:
+    def get_in_force(cls, day: date) -> LocalRule:
         """Return the rule in force on a day, or the defaults if none was entered."""
-        return cls.begun(day).first() or cls()
+        return cls.list_started_by(day).first() or cls()

@@ -39,7 +39,7 @@ def _build_actions(request: Request, rule: LocalRule) -> dict[str, Action]:
             icon="scale",
         )
     if by.can_somewhere(VERB) and by.can_somewhere("places.edit"):  # it may have to found the group
-        places = Place.objects.filter(by.scope(VERB, "path"), kind__in=bookkeeping.PLACES).order_by("path")
+        places = Place.objects.filter(by.build_scope_filter(VERB, "path"), kind__in=bookkeeping.PLACES).order_by("path")
         actions["open"] = staff.build_action(
             request,
             _("建账"),
@@ -56,9 +56,9 @@ def list_books(request: Request, rule: LocalRule) -> Listing:
     by, today = request.viewer, timezone.localdate()
     rows = gate.visible(Books.objects.select_related("thread", "group"), by, "list").annotate(
         running=Count("contracts", filter=Q(contracts__state=Contract.State.SIGNED, contracts__ends_on__gte=today)),
-        late=Count("contracts", filter=Q(contracts__next_due__lte=today) & by.scope(VERB)),
+        late=Count("contracts", filter=Q(contracts__next_due__lte=today) & by.build_scope_filter(VERB)),
     )
-    conditions = {"mine": by.scope(VERB), "rent": Q(late__gt=0), "account": Q(next_on__lt=today)}
+    conditions = {"mine": by.build_scope_filter(VERB), "rent": Q(late__gt=0), "account": Q(next_on__lt=today)}
     labels = {"mine": _("我负责的"), "rent": _("有欠租"), "account": _("账目待公布")}
 
     def name_cell(row: Books) -> Cell:

@@ -49,7 +49,7 @@ def _dues(row: Contract, paid: dict[date, int], today: date, *, keeps: bool) -> 
 def _build_actions(request: Request, row: Contract, paid: dict[date, int], lines: list[Money]) -> dict[str, Action]:
     today, build = timezone.localdate(), partial(staff.build_action, request)
     draft, signed = row.state == Contract.State.DRAFT, row.state == Contract.State.SIGNED
-    small = draft and not row.in_force_on and contracts.is_small(row, LocalRule.on(today))
+    small = draft and not row.in_force_on and contracts.is_small(row, LocalRule.get_in_force(today))
     begins = {"starts_on": max(row.starts_on, row.in_force_on or row.starts_on)}
     listed = signed and row.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
     return {

@@ -29,7 +29,7 @@ OWN_KINDS = {code: kind for code, kind in KINDS.items() if code not in ELSEWHERE
 
 
 def _money(books: Books, form: MoneyForm, **acting: Any) -> None:
-    bookkeeping.record(books=books, sums=[form.sum()], key=form.cleaned_data["key"], **acting)
+    bookkeeping.record(books=books, sums=[form.build_money_line()], key=form.cleaned_data["key"], **acting)
 
 
 def _asset(books: Books, *, key: str, by: Any, now: Any, **said: Any) -> None:

@@ -43,7 +43,7 @@ SHOWN = ("day", "kind", "what", "fen", "incoming", "counters")  # of a line of m
 @page(everybody=True, post=True)
 def overview(request: Request) -> HttpResponse:
     """List the groups that keep public books, with the rules. Bookkeepers get the staff list instead."""
-    by, rule = request.viewer, LocalRule.on(timezone.localdate())
+    by, rule = request.viewer, LocalRule.get_in_force(timezone.localdate())
     context = {"rule": rule, "provisions": (*law.BOTH, *law.VILLAGE, *law.ESTATE)}
     if by.can_somewhere(VERB) or by.can_somewhere("rules.set"):
         return serve_list(request, list_books(request, rule), "collective/books_list.html", context)

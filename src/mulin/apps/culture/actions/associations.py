@@ -69,10 +69,10 @@ def _open(row: Association) -> None:
 
 
 def _move(writer: Writer, row: Association, verb: str, **facts: Any) -> None:
-    row.state = filing.fold([*(line.verb for line in writer.lines(row.thread)), verb])
-    writer.entry(row.thread, verb, facts)
+    row.state = filing.fold([*(line.verb for line in writer.list_thread_entries(row.thread)), verb])
+    writer.add_entry(row.thread, verb, facts)
     row.save()
-    writer.face(row.thread, state=row.state)
+    writer.update_thread(row.thread, state=row.state)
 
 
 def _namesake(name: str, path: str) -> Group | None:
@@ -104,7 +104,7 @@ def found(
             return queries.rows().get(thread__number=earlier)
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two of one name would both find none
         group = _namesake(about.name, place.path)
-        thread = writer.open(
+        thread = writer.open_thread(
             kind=THREAD, place_code=place.code, place_path=place.path, state=filing.IDEA, year=local_day(now).year,
             title=tidy(about.name), public=True,
         )  # fmt: skip
@@ -119,7 +119,7 @@ def found(
             group.phone = tidy(about.phone)
             group.save(update_fields=["phone"])
         row = Association.objects.create(thread=thread, group=group, **{n: tidy(getattr(about, n)) for n in TOLD})
-        writer.entry(thread, "association_begun", {"kind": row.kind, "field": row.field})
+        writer.add_entry(thread, "association_begun", {"kind": row.kind, "field": row.field})
         _lead(row, leader, now, new=new)
         _admit(row, [leader, *members], now, new=new)
         idempotency.settle(key, thread.number)
@@ -148,8 +148,8 @@ def describe(*, number: str, about: About, by: Viewer, now: datetime, based_on: 
             if name_key(name, groups.LONGEST_NAME) != group.name_key:
                 filing.need_neighbours(filing.NEIGHBOURS, name)
                 need(not _namesake(name, group.place_path), _("这里已经有一个同名的组织了。"))
-            writer.entry(row.thread, "association_changed", {"kind": about.kind, "field": about.field})
-            writer.face(row.thread, title=name)
+            writer.add_entry(row.thread, "association_changed", {"kind": about.kind, "field": about.field})
+            writer.update_thread(row.thread, title=name)
         groups.edit_group(
             group=group, name=name, name_en=group.name_en, phone=about.phone, hours=group.hours, by=SYSTEM, now=now
         )
@@ -299,8 +299,8 @@ def _post(writer: Writer, row: Association, year: int) -> None:
     if not row.accounts.filter(year=year, figures=canon.dumps(figures), whole=whole).exists():
         said = {"figures": canon.dumps(figures), "whole": whole, "posted_on": today}
         YearAccount.objects.update_or_create(association=row, year=year, defaults=said)
-        writer.entry(row.thread, "association_account", {"year": year, "whole": whole, "figures": figures})
-        writer.face(row.thread)
+        writer.add_entry(row.thread, "association_account", {"year": year, "whole": whole, "figures": figures})
+        writer.update_thread(row.thread)
 
 
 def post(*, number: str, year: int, by: Viewer, now: datetime) -> None:

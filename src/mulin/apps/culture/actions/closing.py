@@ -25,7 +25,7 @@ def _move_end(held: ActivityTransaction, closes_at: datetime) -> None:
     activity = held.activity
     activity.closes_at = activity.look_at = closes_at
     activity.save(update_fields=["closes_at", "look_at"])
-    held.writer.entry(activity.thread, "sign_up_end_moved", {"closes": stamp(closes_at)})
+    held.writer.add_entry(activity.thread, "sign_up_end_moved", {"closes": stamp(closes_at)})
 
 
 def bring_forward(held: ActivityTransaction, starts: datetime) -> None:

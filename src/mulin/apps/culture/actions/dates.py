@@ -126,7 +126,7 @@ def _settle(held: ActivityTransaction) -> None:
         state = CANCELLED
     elif last > held.writer.now:
         state = PLANNED
-    held.writer.face(activity.thread, state=state)
+    held.writer.update_thread(activity.thread, state=state)
     if activity.places:
         activity.look_at = held.writer.now
         activity.save(update_fields=["look_at"])
@@ -140,7 +140,9 @@ def add(*, number: str, when: Sequence[When], by: Viewer, now: datetime, key: st
         need(when, _("请写哪一天、几点到几点。"))
         closing.bring_forward(held, min(one.starts for one in when))
         last = held.activity.occasions.aggregate(last=Max("order"))["last"] or 0
-        held.writer.entry(held.activity.thread, "occasions_added", {"occasions": put_down(held, when, first=last + 1)})
+        held.writer.add_entry(
+            held.activity.thread, "occasions_added", {"occasions": put_down(held, when, first=last + 1)}
+        )
         _settle(held)
         added = held.activity.occasions.filter(order__gt=last).select_related("room")
         announce_dates(held, [(row, None) for row in added])
@@ -178,7 +180,7 @@ def _move(held: ActivityTransaction, row: Occasion, to: When, why: str) -> None:
     row.why, row.cancelled, row.changed_at = line(why, 120, _("请写一句为什么，大家会看到。")), False, now
     row.rolled_at = None
     row.save()
-    held.writer.entry(activity.thread, "occasion_moved", {"occasion": facts(row)})
+    held.writer.add_entry(activity.thread, "occasion_moved", {"occasion": facts(row)})
     busy = _release_helpers(held, row)
     announce_dates(held, [(row, before)])
     text = f"原定{spoken(was)}的一场改在{spoken(row.starts_at)}。那时您另有安排，这一场就不请您帮忙了。"
@@ -201,7 +203,7 @@ def _cancel(held: ActivityTransaction, row: Occasion, why: str) -> None:
     row.cancelled, row.why, row.changed_at = True, line(why, 120, _("请写一句为什么，大家会看到。")), now
     row.rolled_at = None
     row.save()
-    held.writer.entry(held.activity.thread, "occasion_cancelled", {"order": row.order})
+    held.writer.add_entry(held.activity.thread, "occasion_cancelled", {"order": row.order})
 
 
 def _cancel_all(held: ActivityTransaction, rows: Sequence[Occasion], why: str) -> None:

@@ -76,8 +76,8 @@ def _move(writer: Writer, row: Lesson, verb: str, **facts: Any) -> None:
     need(row.state in before, _("这一课现在不能这样做，可能别人刚处理过。请看一看它现在的样子。"))
     row.state = after
     row.save()
-    writer.entry(row.thread, verb, facts)
-    writer.face(row.thread, state=after, public=after == State.PUBLISHED, title=row.title)
+    writer.add_entry(row.thread, verb, facts)
+    writer.update_thread(row.thread, state=after, public=after == State.PUBLISHED, title=row.title)
 
 
 def _put(row: Lesson, words: Words) -> None:
@@ -95,7 +95,7 @@ def begin(*, words: Words, place: Place, by: Viewer, now: datetime, key: str = "
     with writing(by=by, now=now) as writer:
         if (earlier := idempotency.claim(key, now=now)) is not None:
             return Lesson.objects.select_related("thread").get(thread__number=earlier)
-        row.thread = writer.open(
+        row.thread = writer.open_thread(
             kind=THREAD, place_code=place.code, place_path=place.path, state=State.DRAFT, year=local_day(now).year
         )
         _move(writer, row, "lesson_begun")
@@ -116,7 +116,7 @@ def save(*, number: str, words: Words, by: Viewer, now: datetime, based_on: str 
             raise Changed(_("您打开以后，有人改过这篇文章。您写的还在，请对照新的内容再保存一次。"))
         _put(row, words)
         row.save()
-        writer.face(row.thread, title=row.title)
+        writer.update_thread(row.thread, title=row.title)
 
 
 def caption(*, number: str, data: bytes, by: Viewer) -> None:

@@ -146,10 +146,10 @@ def _compute_release(held: ActivityTransaction) -> datetime:
     """Return when unused reserved places go to the waiting list: noon on the working day before the start."""
     activity = held.activity
     first: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
-    noon = midnight(OpenDays().calendar.before(local_day(first), 1)) + NOON
+    noon = midnight(OpenDays().calendar.subtract_working_days(local_day(first), 1)) + NOON
     if activity.closed_on:
         noon = max(noon, end_of(activity.closed_on) + NOON)
-    changes = (line for line in held.writer.lines(activity.thread) if line.verb == "places_changed")
+    changes = (line for line in held.writer.list_thread_entries(activity.thread) if line.verb == "places_changed")
     return max([min(noon, first - BEFORE_START), *(line.at + TO_GIVE for line in changes if line.actor != SYSTEM.ref)])
 
 
@@ -173,7 +173,7 @@ def _offer_free_places(held: ActivityTransaction, until: datetime) -> datetime |
     if len(offered) > max(free, 0):
         activity.kept -= len(offered) - free
         activity.save(update_fields=["kept"])
-        held.writer.entry(activity.thread, "places_changed", {"places": activity.places, "kept": activity.kept})
+        held.writer.add_entry(activity.thread, "places_changed", {"places": activity.places, "kept": activity.kept})
     if offered:
         _set(offered, state=State.OFFERED, untold=True, offer_until=until)
         _announce(held, offered, until)

@@ -55,4 +55,4 @@ def join_draw(held: ActivityTransaction, codes: Collection[str]) -> None:
         rows.filter(code=code).update(state=SignUp.State.ENTERED, slips=1 + losses.get(person or 0, 0))
     tickets = lists.tickets(activity)
     facts = {"codes": len(tickets), "people": sum(one.people for one in tickets), "places": activity.drawn_for}
-    held.writer.entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})
+    held.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})

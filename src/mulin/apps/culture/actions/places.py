@@ -49,7 +49,7 @@ def _close(held: ActivityTransaction) -> None:
     pending = activity.sign_ups.filter(occasion=None, state=State.PENDING).count()  # they may still join today
     activity.stage = Stage.FITS if len(rows) + pending <= activity.drawn_for else Stage.CLOSED
     facts = {"codes": len(tickets), "people": len(rows), "places": activity.drawn_for}
-    held.writer.entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})
+    held.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})
     if activity.stage == Stage.FITS:
         _set(rows, state=State.IN)
         tell_placed(held, rows)
@@ -69,7 +69,7 @@ def _draw(held: ActivityTransaction, day: Day) -> None:
     _set([row for row in there if not turns[row.code][1]], state=State.WAITING, lost=True)
     placed = sum(lot.ticket.people for lot in lots if lot.placed)
     facts = {"day": day.date.isoformat(), "code": day.code, "in": placed, "waiting": len(rows) - placed}
-    held.writer.entry(activity.thread, "places_drawn", facts)
+    held.writer.add_entry(activity.thread, "places_drawn", facts)
     won = [row for row in there if turns[row.code][1]]
     tell_placed(held, won)
     lost = "这次没有抽中。有人退出会通知您；下次报名，您多一支签。"
@@ -131,7 +131,7 @@ def change(*, number: str, places: int, kept: int, by: Viewer, now: datetime, ke
             need(places - kept >= before, _("报名已经截止，公开的 %(n)s 个名额只能加，不能减。") % {"n": before})
         activity.places, activity.kept = places, kept
         activity.save(update_fields=["places", "kept"])
-        held.writer.entry(activity.thread, "places_changed", {"places": places, "kept": kept})
+        held.writer.add_entry(activity.thread, "places_changed", {"places": places, "kept": kept})
         catch_up(held)
 
 
@@ -143,4 +143,4 @@ def posted(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
         if activity.posted_on is None:
             activity.posted_on = local_day(now)
             activity.save(update_fields=["posted_on"])
-            held.writer.entry(activity.thread, "draw_posted", {})
+            held.writer.add_entry(activity.thread, "draw_posted", {})

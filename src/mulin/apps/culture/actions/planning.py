@@ -56,7 +56,7 @@ class Words:
     hope: str = ""
     hoped: int | None = None
 
-    def put(self, activity: Activity) -> None:
+    def copy_to_activity(self, activity: Activity) -> None:
         """Validate the texts and set them on the activity, without saving."""
         activity.title, activity.text = line(self.title, 60, _("请写活动的名字。")), paragraphs(self.text, LONGEST)
         activity.needs, activity.rain_plan = paragraphs(self.needs, 200), paragraphs(self.rain_plan, 200)
@@ -130,12 +130,12 @@ def announce(
         _("只有睦邻节和公益行动下面可以再分项目，而且只分一层。"),
     )
     activity = Activity(kind=kind, place=place, place_path=place.path, group=group, parent=parent)
-    words.put(activity)
+    words.copy_to_activity(activity)
     with writing(by=by, now=now) as writer:
         if (earlier := idempotency.claim(key, now=now)) is not None:
             return Activity.objects.select_related("thread").get(thread__number=earlier)
         _open_window(activity, seats or Seats(), when, now)
-        activity.thread = writer.open(
+        activity.thread = writer.open_thread(
             kind=THREAD,
             place_code=place.code,
             place_path=place.path,
@@ -157,7 +157,7 @@ def announce(
             "words": activity.words,
             "occasions": dates.put_down(ActivityTransaction(writer, activity), when, first=1),
         }
-        writer.entry(activity.thread, "activity_announced", facts)
+        writer.add_entry(activity.thread, "activity_announced", facts)
         idempotency.settle(key, activity.number)
     return activity
 
@@ -174,15 +174,15 @@ def describe(
             counted = Occasion.objects.filter(family(activity), rolled_at__isnull=False)
             need(not counted.exists(), _("已经点过名了，事先的打算不能再改。有话请写在“办得怎么样”里。"))
         title, before = activity.title, activity.leader
-        words.put(activity)
+        words.copy_to_activity(activity)
         activity.leader = find_person(leader, activity.place_path, now) if leader else None
         succeeds = leader is not None and fill_vacancy(name_leader_vacancy(activity))
         activity.save()
         # by name: a guest without a telephone gets a new record whenever she is typed
         if succeeds or (before and before.name != (activity.leader.name if activity.leader else "")):
             announce_leader(held, title)
-        held.writer.face(activity.thread, title=activity.title)
-        held.writer.entry(activity.thread, "activity_described", {"hoped": activity.hoped})
+        held.writer.update_thread(activity.thread, title=activity.title)
+        held.writer.add_entry(activity.thread, "activity_described", {"hoped": activity.hoped})
 
 
 def report(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -196,8 +196,8 @@ def report(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "
         activity.outcome = paragraphs(outcome, LONGEST)
         need(activity.outcome, _("请写内容。"))
         activity.save(update_fields=["outcome"])
-        held.writer.face(activity.thread, state=CANCELLED if activity.thread.state == CANCELLED else REPORTED)
-        held.writer.entry(activity.thread, "activity_reported", {})
+        held.writer.update_thread(activity.thread, state=CANCELLED if activity.thread.state == CANCELLED else REPORTED)
+        held.writer.add_entry(activity.thread, "activity_reported", {})
 
 
 def book(*, number: str, sums: Sequence[money.Sum], by: Viewer, now: datetime, key: str = "") -> None:

@@ -142,7 +142,9 @@ def take(
         occasion.rolled_at, occasion.recorder = now, _known_as(by)
         occasion.save(update_fields=["came", "guests", "rolled_at", "recorder"])
         helpers = sum(row.helped for row in wanted.values())
-        held.writer.entry(activity.thread, "roll_taken", {"order": order, "came": occasion.came, "helpers": helpers})
+        held.writer.add_entry(
+            activity.thread, "roll_taken", {"order": order, "came": occasion.came, "helpers": helpers}
+        )
         leader = activity.leader
         vouched = signed and helpers and activity.traits.earns and occasion.ends_at <= now
         # A leader who records the list cannot also confirm it. Names are compared too, because staff logins are

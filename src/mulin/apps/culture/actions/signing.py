@@ -80,18 +80,18 @@ class _List:
                 self.size += 1
                 self.people.add(person)
             else:
-                self._note(person, registered or name, resident=bool(person) and not guest)
+                self._record_member(person, registered or name, resident=bool(person) and not guest)
 
-    def _note(self, person: int | None, name: str, *, resident: bool) -> None:
+    def _record_member(self, person: int | None, name: str, *, resident: bool) -> None:
         self.size += 1
         self.people |= {person} if person else set()
         self.names.setdefault(name_key(name), set()).add(resident)
 
-    def has_stranger(self, person: Person) -> bool:
+    def has_unlinked_namesake(self, person: Person) -> bool:
         """Return whether a resident's name is on the list without being linked to a resident's record."""
         return not person.guest and not person.left_on and False in self.names.get(person.name_key, ())
 
-    def add(self, party: Sequence[SignUp], *, namesake: bool = False) -> str:
+    def add_party(self, party: Sequence[SignUp], *, namesake: bool = False) -> str:
         """Add a party to the list and return its code, refusing duplicates.
 
         Two residents of one name are two people; a guest may be anybody of that name.
@@ -104,7 +104,7 @@ class _List:
             if not namesake and (False in alike or (alike and not row.is_resident)):
                 raise Refusal(_("名单上已经有一位%(name)s。要是同名的另一位，请到窗口说明。") % said)
             row.code, row.first = code, index == 0
-            self._note(row.person_id, row.who, resident=row.is_resident)
+            self._record_member(row.person_id, row.who, resident=row.is_resident)
         return code
 
 
@@ -182,7 +182,7 @@ def sign_up_all(
         listed, codes, entered, named, claimed = _List(held), [], [], [], set()
         for party in parties:
             alone = party[0] if len(party) == 1 and isinstance(party[0], Person) and not (namesake or kept) else None
-            if alone and listed.has_stranger(alone) and (code := claim_row(held, alone, said=same)):
+            if alone and listed.has_unlinked_namesake(alone) and (code := claim_row(held, alone, said=same)):
                 codes.append(code)
                 claimed.add(code)
                 listed.people.add(alone.pk)
@@ -191,7 +191,7 @@ def sign_up_all(
             rows = [_row(held, party[0], state=state, kept=kept)]
             rows += [_row(held, who, rows[0].person, state=state, kept=kept) for who in party[1:]]
             named += [row for row in rows[1:] if row.name and row.is_resident]
-            codes.append(listed.add(rows, namesake=namesake))
+            codes.append(listed.add_party(rows, namesake=namesake))
             need(not (kept and any(_is_near(row, by) for row in rows)), _("留出的名额不能给自己和家里人，请别人来办。"))
             if state == State.ENTERED:
                 entered += rows
@@ -242,7 +242,7 @@ def help_at(
             for row in rows:
                 need(not _is_near(row, by), _("自己和家里人的报名，要请同事来补录。"))
                 row.signed_at = signed_at
-        codes = [listed.add([row]) for row in rows]
+        codes = [listed.add_party([row]) for row in rows]
         need(len(rows) <= gap, _("这一场的帮手已经够了，谢谢您。请看看别的场次。"))
         availability.need_free(
             [availability.Span(row.person_id, occasion.starts_at, occasion.ends_at) for row in rows if row.person_id]

@@ -172,7 +172,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
     now, build = timezone.now(), partial(Action, group=_("经费"))
 
     def pay(form: MoneyForm) -> None:
-        money.record(row.thread, [form.sum()], by=by, now=now, key=form.cleaned_data["key"])
+        money.record(row.thread, [form.build_money_line()], by=by, now=now, key=form.cleaned_data["key"])
 
     def counter(form: CounterForm) -> None:
         said = form.cleaned_data

@@ -33,7 +33,7 @@ def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> 
     def read_door(row: SignUp) -> str:
         if not (row.person and viewer.can("people.edit", row.person.place_path)):
             return ""
-        return row.door if row.person.guest else load_doors().written(row.person.place)
+        return row.door if row.person.guest else load_doors().format_address(row.person.place)
 
     def read_phone(row: SignUp) -> str:
         if not (row.person and viewer.can("people.edit", row.person.place_path)):

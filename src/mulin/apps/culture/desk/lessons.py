@@ -69,9 +69,9 @@ ENTRIES = {
 
 
 def _courses(viewer: Viewer, chosen: int | None = None) -> QuerySet[Activity]:
-    near = viewer.scope(WRITE) | Q(place__kind=Kind.STREET) | Q(pk=chosen)
+    near = viewer.build_scope_filter(WRITE) | Q(place__kind=Kind.STREET) | Q(pk=chosen)
     rows = Activity.objects.filter(kind__in=having("learning"))
-    return (rows.filter(near) if viewer.scope(WRITE) else rows).select_related("thread").order_by("-pk")
+    return (rows.filter(near) if viewer.build_scope_filter(WRITE) else rows).select_related("thread").order_by("-pk")
 
 
 def _state_cell(row: Lesson) -> Cell:

@@ -42,7 +42,7 @@ class SignUpTarget:
     def _select_rows(self) -> QuerySet[SignUp]:
         return self.activity.sign_ups.filter(occasion=self.occasion).order_by("pk")
 
-    def _how(self) -> dict[str, Any]:
+    def _build_action_arguments(self) -> dict[str, Any]:
         return {"number": self.activity.number, "by": self.by, "now": timezone.now()}
 
     def list_members(self) -> list[Member]:
@@ -53,16 +53,16 @@ class SignUpTarget:
     def add_party(self, party: Sequence[Person | Guest], line_key: str, options: Mapping[str, Any]) -> None:  # noqa: ARG002
         """Sign up a pasted party; the preview has already asked about people of the same name."""
         if self.occasion:
-            codes = signing.help_at(order=self.occasion.order, people=party, **self._how())
+            codes = signing.help_at(order=self.occasion.order, people=party, **self._build_action_arguments())
         else:
-            codes = signing.sign_up_all(parties=[party], namesake=True, **self._how())
+            codes = signing.sign_up_all(parties=[party], namesake=True, **self._build_action_arguments())
         self._select_rows().filter(code__in=codes).update(line_key=line_key)
 
     def remove_party(self, line_key: str) -> None:
         """Cancel a pasted line's sign-ups and forget the line, so that it counts as new if pasted again."""
         rows = self._select_rows().filter(line_key=line_key)
         for code in dict.fromkeys(rows.values_list("code", flat=True)):
-            signing.give_back(code=code, **self._how())
+            signing.give_back(code=code, **self._build_action_arguments())
         rows.update(line_key="")
 
 

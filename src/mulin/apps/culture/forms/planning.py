@@ -41,7 +41,7 @@ class _Rooms(forms.Form):
 
     room = forms.ChoiceField(label=_("场地"), required=False)
 
-    def offer_rooms(self, rooms: Sequence[Facility], home: str, nowhere: object = _("别的地方")) -> None:
+    def set_room_choices(self, rooms: Sequence[Facility], home: str, nowhere: object = _("别的地方")) -> None:
         """Set the room choices, each labelled with its number of seats."""
         self.rooms = {str(room.uuid): room for room in sorted(rooms, key=lambda room: room.place_path != home)}
         seats = _("%(room)s（%(n)s 座）")
@@ -137,7 +137,7 @@ class NewForm(_Words, _When):
     def __init__(self, *args: Any, viewer: Viewer, parent: Activity | None, today: date, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.viewer, self.parent, self.works = viewer, parent, viewer.can_somewhere(VERB)
-        near = Q(pk__in=run_by(viewer, today)) | Q(viewer.scope(VERB), kind__in=ORGANISING)
+        near = Q(pk__in=run_by(viewer, today)) | Q(viewer.build_scope_filter(VERB), kind__in=ORGANISING)
         if parent:  # any group may have a stall
             near |= Q(kind__in=(Kind.ASSOCIATION, Kind.TEAM))
         self.groups = {str(row.uuid): row for row in Group.objects.filter(near, ended_on=None).order_by("kind", "pk")}
@@ -155,7 +155,7 @@ class NewForm(_Words, _When):
         if parent or not own:
             del fields["place"]
         home = parent.place_path if parent else own[0][0] if own else ""
-        self.offer_rooms(list(bookings.rooms(today)), home)
+        self.set_room_choices(list(bookings.rooms(today)), home)
 
     def parts(self) -> list[tuple[Any, list[forms.BoundField]]]:
         """Return the bound fields grouped under their headings."""
@@ -171,7 +171,7 @@ class NewForm(_Words, _When):
             "place": self.homes[path or community_path(group.place_path if group else "")],
             "when": self.when(),
             "group": group,
-            "leader": Names(self.viewer, self.parent, runs=True).leader(self, "leader"),
+            "leader": Names(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
             "parent": self.parent,
             "seats": Seats(data["places"], data["kept"] or 0, data["closes_at"], data["sentence"]),
             "key": data["key"],
@@ -190,7 +190,7 @@ class WordsForm(Step, _Words):
     def arguments(self) -> dict[str, Any]:
         """Return the new description and leader; an unchanged name keeps the current leader."""
         same = self.cleaned_data["leader"] == self.initial["leader"]
-        leader = self.file.row.leader if same else self.names.leader(self, "leader")
+        leader = self.file.row.leader if same else self.names.resolve_leader(self, "leader")
         return {"words": self.words(), "leader": leader, "key": self.cleaned_data["key"]}
 
 
@@ -200,7 +200,7 @@ class DatesForm(Step, _When):
     def prepare(self) -> None:
         """Set the room choices and prefill hours, location and helpers from this or the last occasion."""
         self.order_fields(self.WHEN)
-        self.offer_rooms(self.file.rooms, self.file.row.place_path)
+        self.set_room_choices(self.file.rooms, self.file.row.place_path)
         own = [self.occasion] if self.occasion else [s.row for s in self.file.slots if s.activity == self.file.row]
         for row in own[-1:]:
             self.initial.update(
@@ -264,11 +264,11 @@ class DayForm(Step, _Rooms):
     def prepare(self) -> None:
         """Offer the days that still have an occasion that can be changed."""
         self.order_fields(["day", "how", "to", "room", "why"])
-        self.offer_rooms(self.file.rooms, self.file.row.place_path, _("场地不变"))
+        self.set_room_choices(self.file.rooms, self.file.row.place_path, _("场地不变"))
         days = dict.fromkeys(
             local_day(slot.row.starts_at) for slot in self.file.coming if slot.open and not slot.row.came
         )
-        self.choose("day", [*((str(day), wording.weekday(day)) for day in days), (self.ALL, _("还没办的全部"))])
+        self.set_choices("day", [*((str(day), wording.weekday(day)) for day in days), (self.ALL, _("还没办的全部"))])
 
     def arguments(self) -> dict[str, Any]:
         """Return the move or cancellation; cancelling must be chosen, never inferred from empty fields."""
@@ -322,7 +322,10 @@ class MoneyForm(Step, money_forms.MoneyForm):
 
     def arguments(self) -> dict[str, Any]:
         """Return the line of money and the form token."""
-        return {"sums": [replace(self.sum(), planned=self.cleaned_data["planned"])], "key": self.cleaned_data["key"]}
+        return {
+            "sums": [replace(self.build_money_line(), planned=self.cleaned_data["planned"])],
+            "key": self.cleaned_data["key"],
+        }
 
 
 class CounterForm(Step, money_forms.CounterForm):

@@ -54,7 +54,7 @@ class _Who(Step):
     def first(self) -> Person | Guest | str:
         """Return the person who signs up: the one named, or else the viewer."""
         if self.cleaned_data.get("who"):
-            who = self.names.of_field(self, "who", self.cleaned_data["phone"])
+            who = self.names.resolve_field(self, "who", self.cleaned_data["phone"])
             hers = isinstance(who, Person) and self.viewer.can(VERB, who.place_path)
             need(hers or self.runs, _("这一位不在本社区的居民登记里，请办活动的社区替他报。"))
             return who
@@ -93,7 +93,7 @@ class ComeForm(_Who):
     def arguments(self) -> dict[str, Any]:
         """Return the party, beginning with the person who signs up, and the chosen options."""
         data = self.cleaned_data
-        party = [self.first(), *self.names.many(data["others"], strangers=False)]
+        party = [self.first(), *self.names.resolve_names(data["others"], strangers=False)]
         return {"party": party} | {
             name: data[name] for name in ("kept", "namesake", "same", "on_paper", "key") if name in data
         }
@@ -152,15 +152,15 @@ class HelpForm(_Who):
         days = [
             (
                 wording.weekday(day),
-                [(str(slot.row.uuid), f"{self._said(slot)} · {gap % {'n': slot.gap}}") for slot in some],
+                [(str(slot.row.uuid), f"{self._format_shift_label(slot)} · {gap % {'n': slot.gap}}") for slot in some],
             )
             for day, some in by_day(shown)
         ]
-        self.choose("shift", days)
+        self.set_choices("shift", days)
         if len(shown) == 1:
             self.initial["shift"] = str(shown[0].row.uuid)
 
-    def _said(self, slot: Slot) -> str:
+    def _format_shift_label(self, slot: Slot) -> str:
         return slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
 
     def arguments(self) -> dict[str, Any]:
@@ -222,7 +222,7 @@ class RollForm(Step):
         need(not unmarked, _("还没有标到没到：%(names)s。") % {"names": _("、").join(unmarked[:10])})
         came: list[Came] = [line.who for line in self.lines if line.mark in there]
         listed = {name_key(line.name) for line in self.lines}
-        for typed in self.names.many(data["others"], strangers=True):
+        for typed in self.names.resolve_names(data["others"], strangers=True):
             who = typed.name if isinstance(typed, Guest) and not typed.phone else typed  # nobody to tell, so no record
             twice = isinstance(who, str) and name_key(who) in listed
             need(not twice, _("点名册上已经有%(name)s。是同名的另一位，请算在没有留名字的里面。") % {"name": who})

@@ -49,7 +49,7 @@ class Names:
         self.searches = viewer.can_somewhere("people.read")
 
     @cached_property
-    def _near(self) -> list[Person]:
+    def _findable_people(self) -> list[Person]:
         found = Q(household__people__uuid=self.viewer.person) if self.viewer.person else Q(pk__in=[])
         if self.runs and (row := self.activity):
             both = [one for one in (row, row.parent) if one]
@@ -59,7 +59,7 @@ class Names:
             found |= Q(pk__in=[one.leader_id for one in both if one.leader_id])
         return list(people.living().filter(found).distinct())
 
-    def one(self, typed: str, *, strangers: bool) -> Person | Guest | str:
+    def resolve_name(self, typed: str, *, strangers: bool) -> Person | Guest | str:
         """Resolve a typed name to a resident, a guest, or the text itself if `strangers` are expected.
 
         It is a guest if the text says so or gives a telephone number. A viewer who cannot search may always
@@ -76,7 +76,7 @@ class Names:
                 return found[0] if len(found) == 1 else people.meant(typed, self.viewer)
         if name and phone:
             return Guest(name, phone)
-        near = [person for person in self._near if person.name_key == name_key(typed)]
+        near = [person for person in self._findable_people if person.name_key == name_key(typed)]
         need(len(near) < 2, _("有几位都叫%(name)s，请改写邻里卡的卡号。") % {"name": typed[:60]})
         if near:
             return near[0]
@@ -88,15 +88,15 @@ class Names:
             raise Refusal(why % {"text": typed[:60]})
         return typed
 
-    def many(self, text: str, *, strangers: bool) -> list[Person | Guest | str]:
+    def resolve_names(self, text: str, *, strangers: bool) -> list[Person | Guest | str]:
         """Resolve several names separated by line breaks, commas or spaces."""
         text = BEFORE_PHONE.sub(" ", text)
         pieces = [piece.strip() for piece in BETWEEN.split(re.sub(f"[，,（( ]*{UNREGISTERED}", UNREGISTERED, text))]
         pieces = [name for piece in pieces for name in (piece.split() if SEVERAL.fullmatch(piece) else [piece]) if name]
         need(len(pieces) <= MOST_NAMES, _("一次最多写 %(n)s 个名字。") % {"n": MOST_NAMES})
-        return [self.one(piece, strangers=strangers) for piece in pieces]
+        return [self.resolve_name(piece, strangers=strangers) for piece in pieces]
 
-    def of_field(self, form: forms.Form, name: str, phone: str = "") -> Person | Guest | str:
+    def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | Guest | str:
         """Resolve the one name in a form field; a worker is asked to choose if several residents match.
 
         `phone` is a guest's number from another field.
@@ -112,11 +112,11 @@ class Names:
         need(not BETWEEN.search(bare), _("这一格只写一位。"))
         if phone and not person_lookup.by_card(typed):
             return Guest(unregistered(bare) or bare.rstrip(" （("), phone)
-        return self.one(typed, strangers=False)
+        return self.resolve_name(typed, strangers=False)
 
-    def leader(self, form: forms.Form, name: str) -> Person | Guest | None:
+    def resolve_leader(self, form: forms.Form, name: str) -> Person | Guest | None:
         """Resolve a field to a resident or guest, refusing an unmatched name; return None if it is empty."""
-        found = self.of_field(form, name) if form.cleaned_data[name] else None
+        found = self.resolve_field(form, name) if form.cleaned_data[name] else None
         if isinstance(found, str):
             why = _("“%(text)s”没有对上居民登记。请写邻里卡的卡号；外面请来的，在名字后面写上电话。")
             raise Refusal(why % {"text": found[:60]})
@@ -139,7 +139,7 @@ class Step(forms.Form):
     def prepare(self) -> None:
         """Adapt the fields to this activity; subclasses override this hook."""
 
-    def choose(self, name: str, choices: list[tuple[Any, Any]]) -> None:
+    def set_choices(self, name: str, choices: list[tuple[Any, Any]]) -> None:
         """Set the choices of the named field."""
         field = self.fields[name]
         if isinstance(field, forms.ChoiceField):

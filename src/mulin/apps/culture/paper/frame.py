@@ -31,7 +31,7 @@ class Frame:
         place, today = self.file.row.place, local_day(self.file.now)
         return {"community": place.title, "phone": duty_phone(place, street()), "day": today, "english": in_english()}
 
-    def poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
+    def build_poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
         """Build a poster for the activity, in type as large as the page allows."""
         row, sealed = self.file.row, latest_day()
         usual = {"title": row.title, "link": self.link, "day_code": sealed.code if sealed else ""}

@@ -42,7 +42,7 @@ def slip(frame: Frame, party: Party) -> Poster:
         Framed(stands, note, "warm"),
     ]
     title, link = _("报名号 %(code)s") % {"code": head.code}, f"{frame.link}?code={head.code}"
-    return frame.poster(_("报名条"), blocks, title=title, link=link, scan=_("扫一扫，看有没有名额"))
+    return frame.build_poster(_("报名条"), blocks, title=title, link=link, scan=_("扫一扫，看有没有名额"))
 
 
 def roll(frame: Frame, occasion: Occasion) -> ListSheet:

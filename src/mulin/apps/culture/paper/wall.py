@@ -75,7 +75,7 @@ def notice(frame: Frame) -> list[Poster]:
         earns = _("帮忙的时间记进爱心储蓄卡。") if row.traits.earns else ""
         more.append((_("帮手"), _("还缺 %(n)s 人次，扫码或者到窗口报名。") % {"n": gap} + earns))
     scan = _("扫一扫就能报名") if gap or (file.open and row.traits.signs_up) else _("扫一扫，看最新的安排")
-    return [frame.poster(row.traits.title, [*blocks, *([Facts(more)] if more else [])], scan=scan)]
+    return [frame.build_poster(row.traits.title, [*blocks, *([Facts(more)] if more else [])], scan=scan)]
 
 
 def draw(frame: Frame) -> list[Poster]:
@@ -95,7 +95,7 @@ def draw(frame: Frame) -> list[Poster]:
                 for at in range(0, len(codes), 200)
             ]
         blocks.append(Paragraph(_("有人退出，社区会通知候补的人。没抽中的，下次报名多一支签。")))
-        sheets.append(frame.poster(_("抽签结果"), blocks))
+        sheets.append(frame.build_poster(_("抽签结果"), blocks))
     digest, unknown = sample.list_hash(tickets), _("今夜封存，明早公布")
     seed = _("%(day)s的校验码") % {"day": short_day(row.closed_on) if row.closed_on else ""}
     columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
@@ -105,8 +105,8 @@ def draw(frame: Frame) -> list[Poster]:
         Paragraph(_("名单的 SHA-256，截止时记进了台账：")),
         Code(digest),
     ]
-    sheets.append(frame.poster(_("报名的名单"), listed))  # type: ignore[arg-type]
-    return [*sheets, frame.poster(_("自己再算一遍"), [Paragraph(wording.method()), Code(SCRIPT)])]
+    sheets.append(frame.build_poster(_("报名的名单"), listed))  # type: ignore[arg-type]
+    return [*sheets, frame.build_poster(_("自己再算一遍"), [Paragraph(wording.method()), Code(SCRIPT)])]
 
 
 def account(frame: Frame) -> list[Poster]:
@@ -139,4 +139,4 @@ def account(frame: Frame) -> list[Poster]:
     if sums:
         heads = [Column(_("日期"), 3), Column(_("是什么钱"), 7), Column(_("多少元"), 3, "right"), Column(_("票据"), 2)]
         blocks.append(Table(heads, sums))
-    return [frame.poster(_("活动的账"), blocks)]
+    return [frame.build_poster(_("活动的账"), blocks)]

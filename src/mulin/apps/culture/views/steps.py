@@ -36,7 +36,7 @@ class Steps:
     bound: Shown | None = None
     result: Any = None
 
-    def _make(self, do: str, *data: Any) -> Shown:
+    def _build_form(self, do: str, *data: Any) -> Shown:
         label, form, _action = self.offers[do]
         about = {"file": self.file, "viewer": self.request.viewer, "runs": self.runs}
         return Shown(do, label, form(*data, auto_id=f"{do}-%s", **about))  # type: ignore[arg-type]
@@ -48,7 +48,7 @@ class Steps:
             return False
         if do not in self.offers:
             raise Http404
-        self.bound = self._make(do, request.POST, request.FILES)
+        self.bound = self._build_form(do, request.POST, request.FILES)
         form = self.bound.form
         if form.is_valid():
             with submit(form):
@@ -60,4 +60,4 @@ class Steps:
     def shown(self, **wanted: object) -> dict[str, Shown]:
         """Return the forms whose condition holds, and a refused form even if its condition no longer does."""
         bound = {self.bound.do: self.bound} if self.bound else {}
-        return {do: bound.get(do) or self._make(do) for do, holds in wanted.items() if holds or do in bound}
+        return {do: bound.get(do) or self._build_form(do) for do, holds in wanted.items() if holds or do in bound}

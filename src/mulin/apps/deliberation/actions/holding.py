@@ -46,7 +46,7 @@ def resolution_transaction(
 
     def lock(writer: Writer) -> ResolutionTransaction:
         row = locked_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
-        state = rules.fold(writer.lines(row.thread))
+        state = rules.fold(writer.list_thread_entries(row.thread))
         assert state is not None  # noqa: S101  the row exists only behind its first entry
         return ResolutionTransaction(writer, state, row)
 
@@ -98,7 +98,7 @@ def project(held: ResolutionTransaction) -> None:
         row.objections.filter(order=order).update(answer=one.answer, reason=one.reason, answered_at=one.answered_at)
     left = sorted(state.left, key=lambda duty: duty.due)
     first = owners[left[0].owner] if left else None
-    writer.face(
+    writer.update_thread(
         row.thread,
         state=state.state,
         holder=first.name if first else "",

@@ -118,7 +118,7 @@ def _tell(
     there and are skipped.
     """
     row = held.row
-    state = rules.fold(held.writer.lines(row.meeting.thread))
+    state = rules.fold(held.writer.list_thread_entries(row.meeting.thread))
     assert state is not None  # noqa: S101  the row exists only behind its first entry
     numbers = [number for number in on_matters if number]
     told = {one.key for one in audience.of(row.meeting, state, (), numbers) if one.follows_matter} if numbers else set()

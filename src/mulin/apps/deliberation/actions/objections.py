@@ -55,7 +55,7 @@ def object_to(
         if held.earlier_result is not None:
             return _raised_before(held.row, held.earlier_result)
         words, sealed = seal(said)
-        order, due = len(held.state.objections) + 1, fresh().after(local_day(now), ANSWER_DAYS)
+        order, due = len(held.state.objections) + 1, fresh().add_working_days(local_day(now), ANSWER_DAYS)
         held.apply_entry(
             "objection_raised", {"order": order, "text": sealed, "channel": channel, "due": due.isoformat()}
         )
@@ -90,7 +90,7 @@ def answer_objections(
         chosen = row.objections.filter(order__in=orders)
         with resolution_transaction(number, by=by, now=now) as held:
             # A web objection need not name a person, so the entries' actor is compared as well.
-            raised = [one.payload for one in held.writer.lines(held.row.thread) if one.actor == by.ref]
+            raised = [one.payload for one in held.writer.list_thread_entries(held.row.thread) if one.actor == by.ref]
             hers = any(fact.get("channel") == Channel.WEB and fact["order"] in orders for fact in raised)
             if hers or (by.person and chosen.filter(person__uuid=by.person).exists()):
                 raise Refusal(_("自己提的异议不能自己答复，请另一位同事或者街道来答复。"))

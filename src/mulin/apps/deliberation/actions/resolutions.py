@@ -82,7 +82,7 @@ def resolve(
         }
         state = rules.step(None, Line("resolution_passed", by.ref, "", now, fact))
         place = held.meeting.place
-        thread = held.writer.open(
+        thread = held.writer.open_thread(
             kind="resolution",
             place_code=place.code,
             place_path=place.path,
@@ -91,7 +91,7 @@ def resolve(
             title=moved.text[:200],
             public=True,
         )
-        held.writer.entry(thread, "resolution_passed", fact)
+        held.writer.add_entry(thread, "resolution_passed", fact)
         made = Resolution.objects.create(
             uuid=uuid.uuid4(),
             thread=thread,
@@ -176,7 +176,7 @@ def post(
         insist(why(procedure, meeting, "post_resolution", hung))
         if doubt := counting.questioned(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
-        if left := len(room.unanswered(moved.item)) + _unheard(held):
+        if left := len(room.list_unanswered_opinions(moved.item)) + _unheard(held):
             raise Refusal(_("还有 %(n)s 条意见没有答复；每条都要写采纳、部分采纳还是没有采纳，和理由。") % {"n": left})
         until = posted_until(procedure, hung)
         shown = _kept(held, photo, now) if photo else ""

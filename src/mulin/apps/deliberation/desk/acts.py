@@ -99,10 +99,10 @@ def _motion(sent: Sent) -> UUID:
     if sent.data["motion"]:
         return UUID(str(sent.data["motion"]))
     room = room_of(sent.meeting)
-    main = room.before(sent.item)
+    main = room.find_pending_motion(sent.item)
     if not main:
         raise Refusal(_("这个议题还没有人提动议。"))
-    return UUID((room.amending(main) or [main])[0])
+    return UUID((room.list_pending_amendments(main) or [main])[0])
 
 
 def _move(sent: Sent) -> Done:
@@ -166,7 +166,9 @@ def _appraise(sent: Sent) -> Done:
 
 
 def _result(sent: Sent) -> Done:
-    if room_of(sent.meeting).before(sent.item):  # a settled item takes no vote, and the meeting could never end
+    if room_of(sent.meeting).find_pending_motion(
+        sent.item
+    ):  # a settled item takes no vote, and the meeting could never end
         raise Refusal(_("这个议题还有动议没有表决。请先表决，或者在“修正、撤回”里撤回。"))
     text = sent.data["text"] or (_("没有议到，留到下次。") if sent.data["postponed"] else "")
     meetings.dispose(order=sent.item, text=text, postponed=sent.data["postponed"], **sent.how)

@@ -72,7 +72,7 @@ def _build_owners_cell(row: Resolution) -> Cell:
 def list_resolutions(request: Request) -> HttpResponse:
     """List the resolutions of the places where the viewer runs meetings."""
     viewer, now = request.viewer, timezone.now()
-    rows = queries.resolutions(viewer, now=now).filter(viewer.scope("meeting.call"))
+    rows = queries.resolutions(viewer, now=now).filter(viewer.build_scope_filter("meeting.call"))
     late = queries.resolutions(viewer, now=now, state=queries.LATE).values("pk")
 
     def in_states(found: QuerySet[Resolution], states: list[str]) -> QuerySet[Resolution]:

@@ -173,7 +173,7 @@ def standing(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) 
     where = stage(state, now)
     reader = _Reader(state, room, {str(one.uuid): one for one in people}, _words(room), now)
     duties = _duties(state)
-    items = [reader.item(order, duties) for order in state.items]
+    items = [reader.build_item(order, duties) for order in state.items]
     left = [one for one in items if not one.item.disposition]
     return Standing(
         meeting=meeting,
@@ -249,14 +249,18 @@ class _Reader:
     ) -> None:
         self.state, self.room, self.people, self.words, self.at = state, room, people, words, now
 
-    def who(self, seat: str) -> str:
+    def format_attendee(self, seat: str) -> str:
         return str(self.people[seat]) if seat in self.people else ""
 
-    def item(self, order: int, duties: Sequence[Duty]) -> OnItem:
+    def build_item(self, order: int, duties: Sequence[Duty]) -> OnItem:
         item = self.state.items[order]
-        before = self.room.before(order)
-        changes = self.room.amending(before) if before else []
-        notes = sorted([*self.notes(order), *self.judged(order, duties)], key=lambda note: note.at, reverse=True)
+        before = self.room.find_pending_motion(order)
+        changes = self.room.list_pending_amendments(before) if before else []
+        notes = sorted(
+            [*self.list_contribution_notes(order), *self.list_appraisal_notes(order, duties)],
+            key=lambda note: note.at,
+            reverse=True,
+        )
         over = [
             (motion.vote.at if motion.vote else motion.moved_at, name)
             for name, motion in self.room.motions.items()
@@ -272,9 +276,9 @@ class _Reader:
                 for name in speaking.order(self.room, order, self.state.procedure)
                 if self.room.speeches[name].seat in self.people
             ],
-            before=self.moved(before) if before else None,
-            change=self.moved(changes[0]) if changes else None,
-            decided=[self.moved(name) for _at, name in sorted(over)],
+            before=self.build_motion_row(before) if before else None,
+            change=self.build_motion_row(changes[0]) if changes else None,
+            decided=[self.build_motion_row(name) for _at, name in sorted(over)],
             notes=notes[:SHOWN],
             more=max(0, len(notes) - SHOWN),
             head=meeting_rules.quorum_at(self.state.procedure or meeting_rules.PLAIN, self.state, self.at, order),
@@ -284,31 +288,35 @@ class _Reader:
             drafted=draft.motion if draft else "",
         )
 
-    def moved(self, name: str) -> Moved:
+    def build_motion_row(self, name: str) -> Moved:
         motion = self.room.motions[name]
         result = counting.account(self.state, motion)
         doubt = counting.questioned(self.state, motion) if motion.vote else ""
-        return Moved(name, motion, self.who(motion.mover), self.who(motion.seconder), result, doubt)
+        return Moved(
+            name, motion, self.format_attendee(motion.mover), self.format_attendee(motion.seconder), result, doubt
+        )
 
-    def judged(self, order: int, duties: Iterable[Duty]) -> Iterable[Note]:
+    def list_appraisal_notes(self, order: int, duties: Iterable[Duty]) -> Iterable[Note]:
         """Yield the appraisals already given on an item, so that nobody is asked twice."""
         what = {str(duty.uuid): duty.what for duty in duties}
         for one in self.room.appraisals.values():
             if one.item == order:
                 said = _("说解决了") if one.solved else _("说没有解决")
                 side = _("%(said)s，满意 %(n)s 分：") % {"said": said, "n": one.satisfied}
-                yield Note(one.at, self.who(one.seat), what.get(one.duty, ""), side)
+                yield Note(one.at, self.format_attendee(one.seat), what.get(one.duty, ""), side)
 
-    def notes(self, order: int) -> Iterable[Note]:
+    def list_contribution_notes(self, order: int) -> Iterable[Note]:
         for speech in self.room.speeches.values():
             if speech.item == order and speech.state == "spoken" and speech.spoke_at:
                 words, side = self.words.get(speech.gist, ""), str(SIDES[speech.side])
-                yield Note(speech.spoke_at, self.who(speech.seat), words, side, seconds=speech.seconds)
+                yield Note(speech.spoke_at, self.format_attendee(speech.seat), words, side, seconds=speech.seconds)
         for opinion in self.room.opinions.values():
             if opinion.item == order:
                 words, side = self.words.get(opinion.text, ""), str(SIDES[opinion.side])
                 answer = str(ANSWERS.get(opinion.answer, ""))
-                yield Note(opinion.at, self.who(opinion.seat), words, side, answer=answer)
+                yield Note(opinion.at, self.format_attendee(opinion.seat), words, side, answer=answer)
         for remark in self.room.remarks.values():
             if remark.item == order:
-                yield Note(remark.at, self.who(remark.seat), self.words.get(remark.text, ""), number=remark.number)
+                yield Note(
+                    remark.at, self.format_attendee(remark.seat), self.words.get(remark.text, ""), number=remark.number
+                )

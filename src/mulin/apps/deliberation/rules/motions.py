@@ -45,11 +45,11 @@ def moved(room: Room, meeting: Meeting, said: Said) -> Room:
     need(fact["text"], _("请写动议的原文：一句话，能办、能表决。"))
     need(fact["mover"], _("动议要有人提：请选提议的人。"))
     _speaks_for_itself(meeting, fact["mover"], said, fact["item"])
-    before = room.before(fact["item"])
+    before = room.find_pending_motion(fact["item"])
     if fact["amends"]:
         main = _motion(room, fact["amends"])
         need(fact["amends"] == before and main.state == "moved", _("只能修正正在议的动议。"))
-        need(not room.amending(fact["amends"]), _("一次只议一个修正，请先表决前一个。"))
+        need(not room.list_pending_amendments(fact["amends"]), _("一次只议一个修正，请先表决前一个。"))
     else:
         need(not before, _("一次只议一个动议：请先表决或撤回前一个。"))
     motion = Motion(fact["item"], fact["text"], fact["mover"], moment(said), amends=fact["amends"])
@@ -73,7 +73,7 @@ def amended(room: Room, meeting: Meeting, said: Said) -> Room:
     fact = said.payload
     motion = _motion(room, fact["motion"])
     need(motion.state == "moved", _("只能修正正在议的动议。"))
-    need(not room.amending(fact["motion"]), _("还有修正没有表决。"))
+    need(not room.list_pending_amendments(fact["motion"]), _("还有修正没有表决。"))
     need(fact["text"] and fact["text"] != motion.text, _("请写修正后的原文。"))
     sitting(meeting, motion.mover, moment(said))
     return _with(room, fact["motion"], replace(motion, text=fact["text"]))
@@ -83,7 +83,7 @@ def withdrawn(room: Room, _meeting: Meeting, said: Said) -> Room:
     """Mark an undecided motion and its pending amendments as withdrawn."""
     name = said.payload["motion"]
     need(_motion(room, name).state in OPEN, _("已经表决过的动议不能撤回。"))
-    gone = {name, *room.amending(name)}
+    gone = {name, *room.list_pending_amendments(name)}
     return replace(
         room,
         motions={
@@ -98,8 +98,8 @@ def debate_closed(room: Room, meeting: Meeting, said: Said) -> Room:
     motion = _motion(room, name)
     need(motion.state == "moved", _("这个动议不在议。"))
     need(motion.seconder, _("还没有人附议，不能表决。"))
-    need(not room.amending(name), _("还有修正没有表决。"))
-    left = len(room.queue(motion.item))
+    need(not room.list_pending_amendments(name), _("还有修正没有表决。"))
+    left = len(room.list_floor_requests(motion.item))
     need(not left, _("还有 %(n)s 位在排队，没有说完不能表决。") % {"n": left})
     on_item(meeting, motion.item)
     return _with(room, name, replace(motion, state="closed"))

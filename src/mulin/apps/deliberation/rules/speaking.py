@@ -32,8 +32,8 @@ def order(room: Room, item: int, procedure: Procedure | None) -> list[str]:
 
     Each position is chosen as if the speakers before it had already spoken.
     """
-    motion = room.before(item)
-    spoken, waiting, found = had(room, item, motion), room.queue(item), []
+    motion = room.find_pending_motion(item)
+    spoken, waiting, found = had(room, item, motion), room.list_floor_requests(item), []
     last = _last_side(room, item, motion)
     alternate = procedure is None or procedure.alternate
     while waiting:
@@ -83,11 +83,11 @@ def asked(room: Room, meeting: Meeting, said: Said) -> Room:
     fact = said.payload
     need(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
     speaking(meeting, fact["seat"], moment(said))
-    speech = Speech(fact["item"], fact["seat"], fact["side"], moment(said), room.before(fact["item"]))
+    speech = Speech(fact["item"], fact["seat"], fact["side"], moment(said), room.find_pending_motion(fact["item"]))
     need(
         all(
             (room.speeches[name].seat, room.speeches[name].item) != (speech.seat, speech.item)
-            for name in room.queue(speech.item)
+            for name in room.list_floor_requests(speech.item)
         ),
         _("这位已经在排队了。"),
     )
@@ -105,7 +105,7 @@ def spoken(room: Room, meeting: Meeting, said: Said) -> Room:
     waiting = room.speeches.get(name)
     if fact["speech"]:
         need(waiting is not None and waiting.state == "asked", _("这位没有在排队，或者已经说过了。"))
-    speech = waiting or Speech(fact["item"], fact["seat"], fact["side"], at, room.before(fact["item"]))
+    speech = waiting or Speech(fact["item"], fact["seat"], fact["side"], at, room.find_pending_motion(fact["item"]))
     need((speech.item, speech.seat) == (fact["item"], fact["seat"]), _("排队的不是这位，或者不是这个议题。"))
     _within_limit(room, meeting, speech, besides=name)
     gist = fact["gist"]["sealed"] if fact["gist"] else ""

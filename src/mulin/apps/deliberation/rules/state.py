@@ -134,18 +134,18 @@ class Room:
     series: str = ""
     tickings: Mapping[int, Ticking] = field(default_factory=dict)  # by item
 
-    def before(self, item: int) -> str:
+    def find_pending_motion(self, item: int) -> str:
         """Return the uuid of an agenda item's undecided main motion, or ""."""
         for name, motion in self.motions.items():
             if motion.item == item and motion.state in OPEN and not motion.amends:
                 return name
         return ""
 
-    def amending(self, motion: str) -> list[str]:
+    def list_pending_amendments(self, motion: str) -> list[str]:
         """Return the uuids of a motion's amendments that await their vote."""
         return [name for name, other in self.motions.items() if other.amends == motion and other.state in OPEN]
 
-    def queue(self, item: int) -> list[str]:
+    def list_floor_requests(self, item: int) -> list[str]:
         """Return the uuids of an agenda item's pending requests for the floor, oldest first."""
         waiting = [name for name, speech in self.speeches.items() if speech.item == item and speech.state == "asked"]
         return sorted(waiting, key=lambda name: (self.speeches[name].asked_at, name))
@@ -155,6 +155,6 @@ class Room:
         """Return the motions that are neither voted on nor withdrawn."""
         return [motion for motion in self.motions.values() if motion.state in OPEN]
 
-    def unanswered(self, item: int) -> list[Opinion]:
+    def list_unanswered_opinions(self, item: int) -> list[Opinion]:
         """Return an agenda item's opinions that have no answer yet."""
         return [opinion for opinion in self.opinions.values() if opinion.item == item and not opinion.answer]

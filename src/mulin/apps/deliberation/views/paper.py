@@ -49,7 +49,7 @@ class Asked:
     now: datetime
     query: Any
 
-    def count(self, usual: int) -> int:
+    def get_copy_count(self, usual: int) -> int:
         """Return the number of copies in the query string, within limits, or `usual` if it is not a number."""
         text = self.query.get("n", "")
         return min(max(int(text), 1), MOST) if text.isascii() and text.isdecimal() and len(text) < 6 else usual
@@ -108,7 +108,7 @@ def _options(asked: Asked) -> Made:
     if not lists:
         raise Http404
     ticked = lists.get(asked.query.get("item"), [*lists.values()][-1])
-    return room.options(asked.page, asked.frame, ticked, count=asked.count(min(MOST, asked.voters() or 24)))
+    return room.options(asked.page, asked.frame, ticked, count=asked.get_copy_count(min(MOST, asked.voters() or 24)))
 
 
 def _on_roll(asked: Asked) -> Disclosure:
@@ -127,19 +127,26 @@ PAPERS: dict[str, Paper] = {
         discloses=_on_roll,
     ),
     "slips": Paper(
-        _("发言条"), "small_form", lambda asked: room.slips(asked.page, asked.frame, count=asked.count(12)), kept=True
+        _("发言条"),
+        "small_form",
+        lambda asked: room.slips(asked.page, asked.frame, count=asked.get_copy_count(12)),
+        kept=True,
     ),
     "ballots": Paper(
         _("表决票"),
         "ballot",
-        lambda asked: room.ballots(asked.page, asked.frame, asked.motion(), count=asked.count(asked.voters() or 24)),
+        lambda asked: room.ballots(
+            asked.page, asked.frame, asked.motion(), count=asked.get_copy_count(asked.voters() or 24)
+        ),
         kept=True,
     ),
     "tally": Paper(_("计票单"), "record", lambda asked: room.tally(asked.page, asked.frame, asked.motion()), kept=True),
     "options": Paper(_("勾的单子"), "large_print", _options, kept=True),
     "result": Paper(_("结果"), "poster", lambda asked: after.result(asked.page, asked.frame)),
     "objections": Paper(
-        _("异议条"), "small_form", lambda asked: after.objection_slips(asked.page, asked.frame, count=asked.count(4))
+        _("异议条"),
+        "small_form",
+        lambda asked: after.objection_slips(asked.page, asked.frame, count=asked.get_copy_count(4)),
     ),
     "promises": Paper(_("答应的和做到的"), "poster", lambda asked: after.promises(asked.page, asked.frame)),
     "minutes": Paper(_("会议纪要"), "record", _minutes),

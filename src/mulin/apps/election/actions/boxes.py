@@ -65,7 +65,7 @@ def print_ballots(*, number: str, printed: int, by: Viewer, now: datetime, key: 
         listed, present = held.headcount
         least = held.state.rules.turnout.least(listed) if present else listed
         need(printed >= least, _("至少要印 %(n)s 张。") % {"n": least})
-        names = {post.key: held.by_strokes(post.names) for post in ballots.next_ballot(held.state).posts}
+        names = {post.key: held.sort_by_stroke_order(post.names) for post in ballots.next_ballot(held.state).posts}
         held.apply_entry("ballots_printed", {"names": names, "printed": printed, "listed": listed})
 
 

@@ -98,7 +98,9 @@ def _find_old_terms(held: ElectionTransaction, begun_on: date, new: list[int]) -
 
     Older entries do not list these offices, so they are then found by their end date.
     """
-    begun = next(one for one in reversed(held.writer.lines(held.row.thread)) if one.verb == "offices_begun")
+    begun = next(
+        one for one in reversed(held.writer.list_thread_entries(held.row.thread)) if one.verb == "offices_begun"
+    )
     rows, ended = held.row.group.offices.select_related("person").order_by("pk"), begun.payload.get("ended")
     if ended is None:
         return [(one, "") for one in rows.filter(ends_on=begun_on - A_DAY).exclude(pk__in=new)]

@@ -244,7 +244,7 @@ def enter_sums(*, seat: Seat, sums: paper_sums.PaperSums, now: datetime) -> None
         left = vote.papers.returned - sum(one.papers for one in vote.tables.values() if one)
         said = _("收回的票里，别的桌没有计的只有 %(left)s 张，这里写了 %(papers)s 张。请核对。")
         need(sums.papers <= left, said % {"left": left, "papers": sums.papers})
-        paper_sums.add_up(vote.ballot, sums, held.key_of(vote), held.name)
+        paper_sums.add_up(vote.ballot, sums, held.build_write_in_resolver(vote), held.get_candidate_name)
         setattr(sheet, seat.role, sums.text)
         entries = [
             paper_sums.list_figures(vote.ballot, paper_sums.read(one)) for one in (sheet.first, sheet.second) if one

@@ -36,7 +36,7 @@ Who = Person | str  # a resident, or somebody known by name only
 def columns(state: State) -> dict[str, Any]:
     """Return the column values of an election's row that derive from its state."""
     return {name: getattr(state, name) for name in ("starts_at", "room", "phase", "due_on")} | {
-        "listed_on": state.hung_on("list")
+        "listed_on": state.find_first_posting_date("list")
     }
 
 
@@ -60,7 +60,7 @@ class ElectionTransaction(File, FoldedTransaction[State]):
             setattr(self.row, name, value)
         self.row.save(update_fields=changed)
         if (self.row.thread.state, self.row.thread.changed_at) != (self.row.phase, self.writer.now):
-            self.writer.face(self.row.thread, state=self.row.phase)
+            self.writer.update_thread(self.row.thread, state=self.row.phase)
         if before.running and (vote := self.state.votes[-1]).phase == "void":  # three different steps can make it so
             keys = sorted({key for _post, key in vote.ballot.lines} - vote.ballot.struck)
             self.notify_people(
@@ -109,7 +109,7 @@ def election_transaction(
 
     def lock(writer: Writer) -> ElectionTransaction:
         row = locked_or_404(Election, *JOINS, thread__number=number)
-        return ElectionTransaction(writer, fold.fold(writer.lines(row.thread)), row)
+        return ElectionTransaction(writer, fold.fold(writer.list_thread_entries(row.thread)), row)
 
     def authorize(held: ElectionTransaction) -> None:
         if by.ref != SYSTEM.ref:

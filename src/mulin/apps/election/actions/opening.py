@@ -120,7 +120,7 @@ def open_election(
         row = Election(place=place, group=group, **columns(state))
         with translation.override("zh-hans"):
             title = str(row)
-        row.thread = writer.open(
+        row.thread = writer.open_thread(
             kind="election",
             place_code=place.code,
             place_path=place.path,
@@ -130,7 +130,7 @@ def open_election(
             public=True,
         )
         row.save()
-        writer.entry(row.thread, "election_opened", {**fact, "group": str(group.uuid)})
+        writer.add_entry(row.thread, "election_opened", {**fact, "group": str(group.uuid)})
         held = ElectionTransaction(writer, state, row)
         if rules.in_hall:
             row.boxes.create(order=1, name="会场票箱")
@@ -176,7 +176,9 @@ def on_meeting_called(event: MeetingCalled) -> None:
     if row is None or row.meeting is None:
         return
     with election_transaction(row.thread.number, by=SYSTEM, now=event.at) as held:
-        called = meeting_rules.fold(held.writer.lines(row.meeting.thread))  # its columns are not written yet
+        called = meeting_rules.fold(
+            held.writer.list_thread_entries(row.meeting.thread)
+        )  # its columns are not written yet
         if called and (held.state.starts_at, held.state.room) != (event.starts_at, called.room):
             _move(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
 

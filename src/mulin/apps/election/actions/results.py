@@ -63,7 +63,7 @@ def _write_in(held: ElectionTransaction, name: str, *, woman: bool, barred: bool
 
 def _join(held: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]) -> dict[str, str]:
     """Check that each write-in spelling merges into one like-sounding name that is not itself merged away."""
-    joined, key_of = dict(joins), held.key_of(vote)
+    joined, key_of = dict(joins), held.build_write_in_resolver(vote)
     alike = {(one.name, one.target) for one in suggest_joins(held, count.sums(held, vote))}
     need(alike.issuperset(joins), _("只有读音相近的另选名字才能并在一起。"))
     apart = len(joined) == len(joins) and not {*map(key_of, joined)} & {*joined.values()}
@@ -104,7 +104,9 @@ def announce(
         vote = voting.current(held.state, "counting")
         need(not voting.against_result(vote), voting.against_result(vote))
         vote = replace(vote, joined=_join(held, vote, joins) if joins else {})
-        names = sorted({held.name(one.name) for one in count.sums(held, vote).lines if one.name.startswith(UNKNOWN)})
+        names = sorted(
+            {held.get_candidate_name(one.name) for one in count.sums(held, vote).lines if one.name.startswith(UNKNOWN)}
+        )
         typed = count.list_spellings(held, vote) if names else {}
         written = [_write_in(held, typed[name], woman=name in women, barred=name in barred) for name in names]
         keys = {UNKNOWN + name: one["key"] for name, one in zip(names, written, strict=True)}

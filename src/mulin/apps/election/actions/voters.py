@@ -77,7 +77,7 @@ def find_registered(held: ElectionTransaction, people: Sequence[Person]) -> dict
 def _changed(held: ElectionTransaction, by: int) -> None:
     need_live(held)
     preparing.need_open_register(held.state, held.writer.now)
-    if held.state.hung_on("list"):
+    if held.state.find_first_posting_date("list"):
         held.apply_entry("voters_changed", {"by": by})
 
 
@@ -135,7 +135,7 @@ def strike(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = ""
         held.notify_people([one.person for one in givers], "您委托的人不在选民名单上了，请另外委托。")
         if row.holder:
             held.notify_people([row.holder.person], f"{row.name}不在选民名单上了，不用再代为投票。")
-        if held.state.hung_on("list") and row.person and not row.person.left_on:
+        if held.state.find_first_posting_date("list") and row.person and not row.person.left_on:
             held.notify_people([row.person], "您的名字从选民名单上去掉了。有意见，请找选举委员会。")
         row.delete()
 

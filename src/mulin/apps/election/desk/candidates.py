@@ -120,7 +120,7 @@ def candidates(request: Request, number: str) -> HttpResponse:
         else []
         if state.over
         else list(against_offices(file, timezone.localdate())),
-        "papers": [desk.link_paper(_("候选人公告"), "candidates")],
+        "papers": [desk.build_printout_link(_("候选人公告"), "candidates")],
     }
     return serve_list(request, listing, "election/section_list.html", context)
 

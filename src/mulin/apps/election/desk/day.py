@@ -22,7 +22,7 @@ from mulin.core.pages import Request, page
 def _describe_boxes(file: File) -> dict[str, Any]:
     state, vote = file.state, file.state.running
     custody = list(Custody.objects.filter(box__election=file.row, vote=vote.number)) if vote and vote.custody else []
-    sizes = register.Stations(file).sizes(file.row.voters.all()) if len(state.boxes) > 1 else None
+    sizes = register.Stations(file).count_ballots_by_box(file.row.voters.all()) if len(state.boxes) > 1 else None
     context: dict[str, Any] = {"vote": vote}
     context["boxes"] = [
         (

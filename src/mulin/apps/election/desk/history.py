@@ -47,7 +47,7 @@ def _describe(file: File, line: Line) -> str:
     if line.verb == "notice_hung":
         parts = [str(NOTICES[facts["kind"]]), facts["where"]]
     elif line.verb.startswith("candidate_"):
-        parts = [file.name(facts["key"])]
+        parts = [file.get_candidate_name(facts["key"])]
     else:
         parts = [file.boxes[facts["box"]].name] if line.verb.startswith("box_") else []
     return " · ".join(filter(None, [*parts, facts.get("reason"), facts.get("approved_by")]))

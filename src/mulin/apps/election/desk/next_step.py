@@ -26,7 +26,7 @@ def _find_list_step(desk: ElectionDesk) -> NextStep:
     file, state = desk.file, desk.file.state
     if any(one.upheld is None for one in state.list_objections.values()):
         return NextStep(_("处理对选民名单的申诉。"), Link(_("处理申诉"), desk.url("register", do="ruling"), "scale"))
-    if file.headcount[0] and (file.row.meeting or not state.hung_on("list") or "list" in state.stale):
+    if file.headcount[0] and (file.row.meeting or not state.find_first_posting_date("list") or "list" in state.stale):
         said = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记齐了就打印、张贴。")
         return NextStep(said, Link(_("登记公告张贴"), desk.url("keep", do="notice", kind="list")))
     page = "register" if file.headcount[0] or file.row.meeting or state.rules.party else "many"

@@ -59,8 +59,8 @@ def _election_cell(row: Election, hers: set[int]) -> Cell:
 def _list_terms(request: Request, hers: set[int], **common: Any) -> Listing:
     by, today = request.viewer, timezone.localdate()
     held = Q(offices__starts_on__lte=today, offices__ends_on__gte=today)
-    groups = Group.objects.filter(by.scope(VERB), kind=Kind.COMMITTEE, ended_on=None)
-    latest = {row.group_id: row for row in elections(by).filter(by.scope(VERB, "place__path")).reverse()}
+    groups = Group.objects.filter(by.build_scope_filter(VERB), kind=Kind.COMMITTEE, ended_on=None)
+    latest = {row.group_id: row for row in elections(by).filter(by.build_scope_filter(VERB, "place__path")).reverse()}
 
     def latest_cell(group: Group) -> Cell:
         row = latest.get(group.pk)
@@ -101,7 +101,7 @@ def desk(request: Request) -> HttpResponse:
         return serve_list(request, _list_terms(request, hers, **common))
     places = [(one.code, one.title) for one in communities_for(by, VERB)]
     listing = Listing(
-        rows=elections(by).filter(by.scope(VERB, "place__path")),
+        rows=elections(by).filter(by.build_scope_filter(VERB, "place__path")),
         columns=[
             Column(_("选举"), partial(_election_cell, hers=hers)),
             Column(_("编号"), "thread__number", shown=False),
@@ -126,7 +126,7 @@ def desk(request: Request) -> HttpResponse:
 def new(request: Request) -> HttpResponse:
     """Show and process the form that opens an election."""
     by = request.viewer
-    groups = Group.objects.filter(by.scope(VERB), kind__in=(Kind.COMMITTEE, Kind.BRANCH), ended_on=None)
+    groups = Group.objects.filter(by.build_scope_filter(VERB), kind__in=(Kind.COMMITTEE, Kind.BRANCH), ended_on=None)
 
     def open_election(form: ElectionForm) -> str:
         made = opening.open_election(by=by, now=timezone.now(), **form.cleaned_data)

@@ -42,7 +42,11 @@ def list_ballot_lines(file: File) -> list[tuple[str, int, list[str]]]:
     if state.over or state.running or not state.open_seats:
         return []
     return [
-        (wording.office(state.rules, post.key), post.seats, [file.name(key) for key in file.by_strokes(post.names)])
+        (
+            wording.office(state.rules, post.key),
+            post.seats,
+            [file.get_candidate_name(key) for key in file.sort_by_stroke_order(post.names)],
+        )
         for post in ballots.next_ballot(state).posts
         if post.seats
     ]

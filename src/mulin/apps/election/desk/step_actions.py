@@ -71,7 +71,7 @@ class ElectionDesk:
             **options,
         )
 
-    def link_paper(self, label: str, name: str) -> Link:
+    def build_printout_link(self, label: str, name: str) -> Link:
         """Return the link to one of the election's printouts."""
         return Link(label, self.url("paper", name), "printer", _("打印"))
 

@@ -182,9 +182,9 @@ def voters_list(request: Request, number: str) -> HttpResponse:
         links, primary = ([roll], primary or "notice") if file.headcount[0] else ([], roll)
     elif _list_is_open(file):
         links = [Link(_("按楼栋批量登记"), desk.url("many"), "building-2")]
-    papers = [desk.link_paper(_("选民名单"), "list")]
-    papers += [desk.link_paper(_("委托投票名单"), "proxies")] if state.proxies else []
-    papers += [desk.link_paper(_("申诉处理结果"), "rulings")] if state.list_objections else []
+    papers = [desk.build_printout_link(_("选民名单"), "list")]
+    papers += [desk.build_printout_link(_("委托投票名单"), "proxies")] if state.proxies else []
+    papers += [desk.build_printout_link(_("申诉处理结果"), "rulings")] if state.list_objections else []
     views = [ListView(_("全部"), count=file.headcount[0])]
     if not state.rules.by_meeting:
         views += [ListView(WAYS[name][0], f"?way={name}") for name in ("proxy", "mobile")]
@@ -318,7 +318,7 @@ def voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             | {
                 "voter": row,
                 "way": _describe_way(row),
-                "station": register.Stations(file).of(row.holder or row),
+                "station": register.Stations(file).find_voter_box(row.holder or row),
                 "held": row.held.all(),
             }
         ),

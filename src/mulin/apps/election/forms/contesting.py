@@ -35,7 +35,7 @@ class AnswerForm(StepForm):
     def prepare(self) -> None:
         """Offer the objections that await a ruling."""
         waiting = [n for n, one in self.file.state.result_objections.items() if one.upheld is None]
-        self.offer("order", [(n, gettext("第 %(n)s 件") % {"n": n}) for n in waiting])
+        self.set_choices("order", [(n, gettext("第 %(n)s 件") % {"n": n}) for n in waiting])
 
 
 class RecountForm(ReasonForm):
@@ -47,6 +47,6 @@ class RecountForm(ReasonForm):
     def prepare(self) -> None:
         """Offer the votes whose results still stand."""
         state = self.file.state
-        self.offer("vote", [(vote.number, reasons.title(state, vote)) for vote in state.counted])
+        self.set_choices("vote", [(vote.number, reasons.title(state, vote)) for vote in state.counted])
         if len(state.counted) > 1:
             self.fields["vote"].help_text = _("重计较早的一次，它以后各次投票的结果一并撤销")

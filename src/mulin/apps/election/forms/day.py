@@ -50,7 +50,7 @@ class BoxForm(StepForm):
     def prepare(self) -> None:
         """Offer the community's compounds and buildings as places to serve."""
         self.parts = {place.path: (place, title) for place, title in register.parts(self.file)}
-        self.offer("places", [(path, title) for path, (_place, title) in self.parts.items()])
+        self.set_choices("places", [(path, title) for path, (_place, title) in self.parts.items()])
 
     def arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the chosen paths replaced by `Place` rows."""
@@ -64,7 +64,7 @@ class OfBoxForm(StepForm):
 
     def prepare(self) -> None:
         """Offer the ballot boxes in use."""
-        self.offer("box", [(order, self.file.boxes[order].name) for order in self.file.state.boxes])
+        self.set_choices("box", [(order, self.file.boxes[order].name) for order in self.file.state.boxes])
 
 
 class PrintForm(StepForm):
@@ -158,7 +158,7 @@ class ReliefForm(StepForm):
             (str(one.uuid), said % {"table": one.table.order, "role": one.get_role_display(), "name": one.name})
             for one in self.about
         ]
-        self.offer("seat", [("", _("请选择")), *seats])
+        self.set_choices("seat", [("", _("请选择")), *seats])
 
 
 class CodeForm(forms.Form):
@@ -190,7 +190,10 @@ class SheetForm(NumberForm):
         self.file, self.vote = file, vote
         for n, (_post, key) in enumerate(vote.ballot.lines):
             self.fields[f"m{n}"] = forms.ChoiceField(
-                label=file.name(key), choices=list(marks.MARKS.items()), required=False, initial=tally.BLANK
+                label=file.get_candidate_name(key),
+                choices=list(marks.MARKS.items()),
+                required=False,
+                initial=tally.BLANK,
             )
         for post in vote.posts:
             label = gettext("另选他人当%(post)s") % {"post": wording.office(file.state.rules, post.key)}

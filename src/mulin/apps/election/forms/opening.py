@@ -71,9 +71,11 @@ class NoticeForm(StepForm):
         state = self.file.state
         kinds = [one for one in plan.dates(state) if one.notice and (one.notice != "result" or state.votes)]
         said = _("%(title)s（最迟 %(day)s）")
-        self.offer("kind", [(one.notice, said % {"title": one.title, "day": short_day(one.day)}) for one in kinds])
+        self.set_choices(
+            "kind", [(one.notice, said % {"title": one.title, "day": short_day(one.day)}) for one in kinds]
+        )
         waiting = [one for one in kinds if (one.stale or not one.hung) and one.notice != self.about]
-        self.offer("also", [(one.notice, one.title) for one in waiting])
+        self.set_choices("also", [(one.notice, one.title) for one in waiting])
         self.initial.update(kind=self.about, where=state.notices[-1].where if state.notices else "")
 
 
@@ -101,22 +103,27 @@ class AnnounceForm(StepForm):
             sums = count.sums(self.file, vote)
             often = (one.name for one in sums.lines if one.name.startswith(UNKNOWN) and one.yes * 10 >= sums.papers)
             joins = suggest_joins(self.file, sums)
-            names = set(map(self.file.name, [*often, *(one.target for one in joins if one.target.startswith(UNKNOWN))]))
+            names = set(
+                map(
+                    self.file.get_candidate_name,
+                    [*often, *(one.target for one in joins if one.target.startswith(UNKNOWN))],
+                )
+            )
             for table in sorted(vote.on_paper):
                 self.fields[f"sheet{table}"] = forms.FileField(label=_("第 %(n)s 桌签了字的计票单照片") % {"n": table})
         said = _("“%(written)s”的 %(votes)s 票算给%(name)s")
-        self.offer(
+        self.set_choices(
             "joins",
             [
                 (
                     f"{one.name} {one.target}",
-                    said % {"written": one.name, "votes": one.votes, "name": self.file.name(one.target)},
+                    said % {"written": one.name, "votes": one.votes, "name": self.file.get_candidate_name(one.target)},
                 )
                 for one in joins
             ],
         )
         for field in ("women", "barred"):
-            self.offer(field, [(name, name) for name in sorted(names)])
+            self.set_choices(field, [(name, name) for name in sorted(names)])
 
     def arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with merged spellings as pairs and the photos keyed by table."""

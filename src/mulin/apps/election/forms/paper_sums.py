@@ -56,8 +56,10 @@ class SumsForm(forms.Form):
         self.file, self.vote = file, vote
         for n, (_post, key) in enumerate(vote.ballot.lines):
             if key not in vote.ballot.struck:
-                self.fields[f"yes{n}"] = _figure(gettext("%(name)s 赞成") % {"name": file.name(key)}, required=True)
-                self.fields[f"no{n}"] = _figure(gettext("%(name)s 反对") % {"name": file.name(key)})
+                self.fields[f"yes{n}"] = _figure(
+                    gettext("%(name)s 赞成") % {"name": file.get_candidate_name(key)}, required=True
+                )
+                self.fields[f"no{n}"] = _figure(gettext("%(name)s 反对") % {"name": file.get_candidate_name(key)})
         for post in vote.posts:
             facts = {"post": wording.office(file.state.rules, post.key)}
             self.fields[post.key] = WriteInsField(
@@ -69,9 +71,9 @@ class SumsForm(forms.Form):
             if len(vote.posts) > 1:
                 self.fields[f"spoiled_{post.key}"] = _figure(gettext("只有%(post)s这一栏无效的张数") % facts)
         if entered:
-            self._fill(entered)
+            self._prefill_from_totals(entered)
 
-    def _fill(self, sums: PaperSums) -> None:
+    def _prefill_from_totals(self, sums: PaperSums) -> None:
         self.initial.update(papers=sums.papers, void=sums.void)
         for n, (yes, no) in enumerate(zip(sums.yes, sums.no, strict=True)):
             self.initial.update({f"yes{n}": yes, f"no{n}": no})

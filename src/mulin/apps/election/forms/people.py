@@ -34,7 +34,7 @@ class GroundForm(StepForm):
 
     def prepare(self) -> None:
         """Offer the grounds for registration that this kind of election allows."""
-        self.offer("ground", [(one.value, one.label) for one in GROUNDS[self.file.state.rules.code]])
+        self.set_choices("ground", [(one.value, one.label) for one in GROUNDS[self.file.state.rules.code]])
 
 
 class VoterForm(GroundForm):
@@ -61,7 +61,7 @@ class VotersForm(GroundForm):
         """Offer the place's residents who are not yet on the voter register."""
         super().prepare()
         self.rows = register.unregistered(self.file, self.about, self.viewer) if self.about else []
-        self.offer("chosen", [(str(one.uuid), f"{one.name} · {one.place.title}") for one in self.rows])
+        self.set_choices("chosen", [(str(one.uuid), f"{one.name} · {one.place.title}") for one in self.rows])
 
     def arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the ticked residents as `people`."""
@@ -110,7 +110,7 @@ class MobileForm(OfVoterForm):
     def prepare(self) -> None:
         """Offer the polling station and the mobile boxes."""
         mobile = [(order, self.file.boxes[order].name) for order, moves in self.file.state.boxes.items() if moves]
-        self.offer("box", [(0, _("自己到投票站")), *mobile])
+        self.set_choices("box", [(0, _("自己到投票站")), *mobile])
         self.initial["box"] = self.about.box.order if self.about.box else 0
 
 
@@ -152,7 +152,7 @@ class RulingForm(StepForm):
     def prepare(self) -> None:
         """Offer the objections that await a ruling."""
         waiting = [n for n, one in self.file.state.list_objections.items() if one.upheld is None]
-        self.offer("order", [(n, gettext("第 %(n)s 件") % {"n": n}) for n in waiting])
+        self.set_choices("order", [(n, gettext("第 %(n)s 件") % {"n": n}) for n in waiting])
 
 
 class _CandidateForm(StepForm):
@@ -169,7 +169,7 @@ class _CandidateForm(StepForm):
     def prepare(self) -> None:
         """Offer the other candidates as possible close relatives."""
         others = [one for one in self.file.candidates.values() if one != self.about and not one.withdrawn]
-        self.offer("kin", [(one.order, str(one)) for one in others])
+        self.set_choices("kin", [(one.order, str(one)) for one in others])
 
 
 class NominationForm(_CandidateForm):
@@ -188,8 +188,8 @@ class NominationForm(_CandidateForm):
         """Offer this election's posts and kinds of proposer."""
         super().prepare()
         rules = self.file.state.rules
-        self.offer("posts", [(post, wording.office(rules, post)) for post in self.file.state.seats])
-        self.offer("proposer", [(one.value, one.label) for one in list_proposers(rules)])
+        self.set_choices("posts", [(post, wording.office(rules, post)) for post in self.file.state.seats])
+        self.set_choices("proposer", [(one.value, one.label) for one in list_proposers(rules)])
         if rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
 
@@ -206,7 +206,7 @@ class NominationsForm(StepForm):
     def prepare(self) -> None:
         """Add a name field and a sex field for each line."""
         state, sexes = self.file.state, [("", _("请选择")), ("yes", _("女")), ("no", _("男"))]
-        self.offer("proposer", [(one.value, one.label) for one in list_proposers(state.rules)])
+        self.set_choices("proposer", [(one.value, one.label) for one in list_proposers(state.rules)])
         if state.rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
         self.common = list(self.fields)
@@ -237,7 +237,7 @@ class NominationsForm(StepForm):
         """Return the action's arguments, with the completed lines as `nominees`."""
         data = self.cleaned_data
         nominees = [
-            Nominee(self.meant(name), post, data[f"{name}_woman"] == "yes")
+            Nominee(self.resolve_person(name), post, data[f"{name}_woman"] == "yes")
             for name, post in self.lines.items()
             if data[name]
         ]
@@ -256,7 +256,7 @@ class ApprovalForm(StepForm):
         rows = [one for one in plan.standing(self.file) if not (one.checked or one.withdrawn)]
         votes = {one.row.order: preparing.count_recommendations(state, str(one.row.order))[0] for one in rows}
         said = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
-        self.offer(
+        self.set_choices(
             "orders",
             [
                 (one.row.order, said % {"name": one.row, "posts": one.posts, "n": votes[one.row.order]})
@@ -328,7 +328,7 @@ class CheckForm(OfCandidateForm):
     def prepare(self) -> None:
         """Offer the other candidates as close relatives, for a write-in only."""
         others = [one.row for one in plan.standing(self.file) if one.row != self.about and not one.withdrawn]
-        self.offer("kin", [(one.order, str(one)) for one in others if not self.about.stands])
+        self.set_choices("kin", [(one.order, str(one)) for one in others if not self.about.stands])
 
 
 class WithdrawalForm(OfCandidateForm):

@@ -41,7 +41,7 @@ class StepForm(TokenForm):
     def prepare(self) -> None:
         """Adapt the fields to this election; subclasses override this hook."""
 
-    def offer(self, name: str, choices: list[tuple[Any, Any]]) -> None:
+    def set_choices(self, name: str, choices: list[tuple[Any, Any]]) -> None:
         """Set a field's choices, preselecting a required field's only one and dropping an optional field with none."""
         field = self.fields[name]
         if isinstance(field, forms.ChoiceField):
@@ -51,7 +51,7 @@ class StepForm(TokenForm):
         elif not choices and not field.required:
             del self.fields[name]
 
-    def meant(self, name: str) -> Who:
+    def resolve_person(self, name: str) -> Who:
         """Return the person or unregistered name in a field; if the match is uncertain, the form asks."""
         typed: str = self.cleaned_data[name]
         if (stranger := unregistered(typed)) is not None:
@@ -60,7 +60,7 @@ class StepForm(TokenForm):
 
     def arguments(self) -> dict[str, Any]:
         """Return the cleaned data as the action's keyword arguments, with people resolved and the photo read."""
-        data = self.cleaned_data | {name: self.meant(name) for name in self.people}
+        data = self.cleaned_data | {name: self.resolve_person(name) for name in self.people}
         return data | {"photo": data["photo"].read()} if data.get("photo") else data
 
 

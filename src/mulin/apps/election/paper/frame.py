@@ -49,19 +49,19 @@ class Frame:
         state = self.file.state
         return f"{long_day(state.day)} {timezone.localtime(state.starts_at):%H:%M}"
 
-    def poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
+    def build_poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
         """Build a wall notice, set on one page if it stays legible."""
         row = self.file.row
         by = row.group.title if self.file.state.rules.party else _("%(place)s选举委员会") % {"place": row.place.title}
         more |= {"link": self.link, "day_code": self.day_code, "number": self.file.number, "signed": by}
         return Poster(kind=str(kind), title=str(row), blocks=blocks, dense=True, **self.head, **more)
 
-    def record(self, title: object, blocks: Sequence[Block], **more: Any) -> Record:
+    def build_record_sheet(self, title: object, blocks: Sequence[Block], **more: Any) -> Record:
         """Build a sheet to fill in or to file."""
         more.setdefault("standing", str(self.file.row))
         return Record(title=str(title), number=self.file.number, blocks=blocks, **self.head, **more)
 
-    def table(
+    def build_list_sheet(
         self, title: object, columns: Sequence[Column], rows: list[list[str]], intro: list[str], **more: Any
     ) -> ListSheet:
         """Build a sheet with a numbered list."""

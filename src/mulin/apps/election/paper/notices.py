@@ -57,7 +57,7 @@ def day(frame: Frame) -> list[Poster]:
         [Column(_("最迟"), 2), Column(_("什么事"), 3)],
         [[long_day(one.day), one.title] for one in plan.dates(frame.file.state)],
     )
-    return [frame.poster(NOTICES["day"], [_facts(frame), dates, _rules(frame, "proposers", "proxies")])]
+    return [frame.build_poster(NOTICES["day"], [_facts(frame), dates, _rules(frame, "proposers", "proxies")])]
 
 
 def _words(one: plan.Standing) -> str:
@@ -85,7 +85,7 @@ def candidates(frame: Frame) -> list[Poster]:
         )
         columns = [Column(_("姓名"), 3), Column(_("提名和审查"), 4), Column(_("设想和承诺"), 11)]
         blocks += [Framed("\n".join([_("候选人"), *lines]), _("候选人按姓氏笔画排列。")), Table(columns, rows)]
-    return [frame.poster(NOTICES["candidates"], blocks, paper="A3")]
+    return [frame.build_poster(NOTICES["candidates"], blocks, paper="A3")]
 
 
 def voting(frame: Frame) -> list[Poster]:
@@ -103,7 +103,7 @@ def voting(frame: Frame) -> list[Poster]:
         Heading(_("这样计票，能证明什么")),
         Points([Point(one) for one in reasons.honest()]),
     ]
-    return [frame.poster(NOTICES["voting"], blocks, paper="A3")]
+    return [frame.build_poster(NOTICES["voting"], blocks, paper="A3")]
 
 
 def how_to_mark() -> str:
@@ -188,7 +188,7 @@ def result(frame: Frame) -> list[Poster]:
     blocks += [Paragraph(one) for one in (*closing, *count.list_rulings(file), wording.describe_objecting(state.rules))]
     blocks.append(Signing([_("监票人"), _("主持人")]))
     dated = replace(frame, day=state.begun_on or frame.day)  # a later copy bears the day on which it hung
-    return [dated.poster(NOTICES["result"], blocks, paper="A3")]
+    return [dated.build_poster(NOTICES["result"], blocks, paper="A3")]
 
 
 def _homes(file: File) -> list[tuple[str, str]]:
@@ -227,7 +227,7 @@ def voters(frame: Frame) -> list[ListSheet]:
             _("对名单有意见，请在 %(day)s以前（含当天）向选举委员会申诉。") % {"day": long_day(last)}
             + wording.cited(rules, "ruling_days")
         )
-    return [frame.table(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]
+    return [frame.build_list_sheet(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]
 
 
 def proxies(frame: Frame) -> list[ListSheet]:
@@ -235,7 +235,7 @@ def proxies(frame: Frame) -> list[ListSheet]:
     rows = [[one.name, one.holder.name] for one in register.by_door(frame.file) if one.holder]
     intro = [_("共 %(n)s 位委托。") % {"n": len(rows)} + wording.cited(frame.file.state.rules, "proxies")]
     return [
-        frame.table(
+        frame.build_list_sheet(
             NOTICES["proxies"], [Column(_("委托人")), Column(_("受托人"))], rows, intro, blank_rows=int(not rows)
         )
     ]
@@ -251,7 +251,7 @@ def rulings(frame: Frame) -> list[Record]:
     ]
     need(rows, _("还没有处理过申诉。"))
     table = Table([Column(_("哪天收到的"), 3), Column(_("结果"), 3), Column(_("理由"), 6)], rows)
-    return [frame.record(NOTICES["rulings"], [table, Signing([_("选举委员会")])])]
+    return [frame.build_record_sheet(NOTICES["rulings"], [table, Signing([_("选举委员会")])])]
 
 
 def forms(frame: Frame) -> list[Record]:
@@ -265,13 +265,15 @@ def forms(frame: Frame) -> list[Record]:
     words = Table([Column(_("名单哪里不对"))], [[""]], row_mm=70)
     signed = Signing([_("签名"), _("日期")])
     made = [
-        frame.record(_("对名单的申诉"), [blanks(_("姓名"), _("门牌"), _("电话")), words, signed]),
-        frame.record(
+        frame.build_record_sheet(_("对名单的申诉"), [blanks(_("姓名"), _("门牌"), _("电话")), words, signed]),
+        frame.build_record_sheet(
             _("联名提名表"), [blanks(_("候选人"), _("职务")), Paragraph(wording.cited(rules, "proposers")), names]
         ),
     ]
     if rules.proxies:
         said = Paragraph(_("选举期间我外出，委托下面这位选民代我投票。") + wording.cited(rules, "proxies"))
         who = blanks(_("委托人"), _("门牌"), _("受托人"), _("门牌"))
-        made.append(frame.record(_("委托投票书"), [said, who, Signing([_("委托人"), _("受托人"), _("日期")])]))
+        made.append(
+            frame.build_record_sheet(_("委托投票书"), [said, who, Signing([_("委托人"), _("受托人"), _("日期")])])
+        )
     return made

@@ -77,12 +77,14 @@ def signing(frame: Frame) -> list[ListSheet]:
     for one in givers[None]:
         for line in (one, *givers.get(one.pk, ())):
             proxy = _("由%(name)s代") % {"name": one.name} if line != one else ""
-            rows[stations.of(one)].append([line.name, line.person.place.title if line.person else "", proxy, ""])
+            rows[stations.find_voter_box(one)].append(
+                [line.name, line.person.place.title if line.person else "", proxy, ""]
+            )
     need(rows, _("名单上还没有人。"))
     columns = [Column(_("姓名"), 3), Column(_("门牌"), 4), Column(_("委托"), 3), Column(_("领票签名"), 4)]
     said = _("共 %(n)s 位。不在这张表上的，不在这里发票。不要记存根号。")
     return [
-        frame.table(
+        frame.build_list_sheet(
             _("领票签名表 %(box)s") % {"box": box or ""}, columns, rows[box], [said % {"n": len(rows[box])}], row_mm=11
         )
         for box in (*stations.boxes, None)
@@ -109,7 +111,7 @@ def custody(frame: Frame) -> list[Record]:
             Facts(list(zip(names, figures, strict=True))),
             Signing([_("监票人")]),
         ]
-        made.append(frame.record(_("票箱记录 %(box)s") % {"box": box}, blocks))
+        made.append(frame.build_record_sheet(_("票箱记录 %(box)s") % {"box": box}, blocks))
     return made
 
 
@@ -122,7 +124,7 @@ def counting(frame: Frame) -> list[Record]:
         title = wording.office(file.state.rules, post.key)
         for key in post.names:
             struck = _("已退出") if key in vote.ballot.struck else ""
-            rows.append([title, f"{numbers[post.key, key]}　{file.name(key)}", struck, "", ""])
+            rows.append([title, f"{numbers[post.key, key]}　{file.get_candidate_name(key)}", struck, "", ""])
         rows += [[title, "", "", "", ""]] * (post.seats + 2 if vote.recommending else 1)
     offices = [wording.office(file.state.rules, post.key) for post in vote.posts]
     spoiled = [
@@ -142,7 +144,7 @@ def counting(frame: Frame) -> list[Record]:
         Signing([str(one) for one in Seat.Role.labels]),
     ]
     title, name = _("%(vote)s计票单 第 %(n)s 桌"), reasons.title(file.state, vote)
-    return [frame.record(title % {"vote": name, "n": order}, blocks) for order in vote.tables or [1]]
+    return [frame.build_record_sheet(title % {"vote": name, "n": order}, blocks) for order in vote.tables or [1]]
 
 
 def seated(file: File) -> QuerySet[Seat]:
@@ -167,7 +169,7 @@ def seats(frame: Frame) -> list[Record]:
         "caller": _("当众逐张念票上的记号。"),
         "scrutineer": _("看着唱票和画正字，认定无效票。两人录的合计不一样时，请他们对着计票单再看一遍。"),
     }
-    standing = _("、").join(dict.fromkeys(file.name(key) for _post, key in vote.ballot.lines))
+    standing = _("、").join(dict.fromkeys(file.get_candidate_name(key) for _post, key in vote.ballot.lines))
     made = []
     for seat in rows.order_by("table__order", "pk"):
         on_paper = seat.table.order in vote.on_paper
@@ -186,5 +188,5 @@ def seats(frame: Frame) -> list[Record]:
             Signing([_("签名"), _("日期")]),
         ]
         table = _("第 %(n)s 桌") % {"n": seat.table.order}
-        made.append(frame.record(f"{table} {seat.get_role_display()}", blocks, **more))
+        made.append(frame.build_record_sheet(f"{table} {seat.get_role_display()}", blocks, **more))
     return made

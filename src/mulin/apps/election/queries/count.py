@@ -28,13 +28,13 @@ def sums(file: File, vote: Vote, tables: Iterable[int] | None = None) -> tally.S
     rows = Sheet.objects.filter(table__election=file.row, table__vote=vote.number).exclude(agreed="")
     if tables is not None:
         rows = rows.filter(table__order__in=tables)
-    key_of = file.key_of(vote)
+    key_of = file.build_write_in_resolver(vote)
     # Equal readings have equal texts, so the database groups them and each is parsed only once.
     alike = list(rows.values_list("agreed", "table__order").annotate(times=Count("pk")).order_by())
     typed = (repeat(marks.read(text, key_of), times) for text, table, times in alike if table not in vote.on_paper)
     total = tally.count(vote.ballot, file.state.rules.counting, chain.from_iterable(typed))
     handed_in = [
-        paper_sums.add_up(vote.ballot, paper_sums.read(text), key_of, file.name)
+        paper_sums.add_up(vote.ballot, paper_sums.read(text), key_of, file.get_candidate_name)
         for text, table, _times in alike
         if table in vote.on_paper
     ]
@@ -58,7 +58,7 @@ def list_spellings(file: File, vote: Vote) -> dict[str, str]:
 def _describe_joins(file: File, vote: Vote) -> list[str]:
     said = _("另选的“%(written)s”算作%(name)s。")
     return [
-        said % {"written": name, "name": file.name(vote.joined[spelling_digest(name)])}
+        said % {"written": name, "name": file.get_candidate_name(vote.joined[spelling_digest(name)])}
         for name in (sorted(list_spellings(file, vote).values()) if vote.joined else ())
         if spelling_digest(name) in vote.joined
     ]
@@ -108,7 +108,7 @@ def differences(file: File, vote: Vote, sheet: Sheet) -> list[tuple[str, str, st
     rules, printed, rows = file.state.rules, set(vote.ballot.lines), []
     for one in found:
         if one.post:
-            name = file.name(one.name) if (one.post, one.name) in printed else one.name
+            name = file.get_candidate_name(one.name) if (one.post, one.name) in printed else one.name
             words = (str(marks.MARKS[one.first]), str(marks.MARKS[one.second]))
             rows.append((f"{wording.office(rules, one.post)} {name}", *words))
         else:
@@ -206,11 +206,11 @@ def posts(file: File, vote: Vote, total: tally.Sums) -> list[Post]:
         for line in (one for one in total.lines if one.post == post.key):
             one = outcomes.get((line.post, line.name))
             piles = [_in_pile(pile.sums, line) for pile in vote.piles]
-            said = reasons.outcome(file.state, one, file.name) if one else ""
+            said = reasons.outcome(file.state, one, file.get_candidate_name) if one else ""
             elected, struck = bool(one and one.elected and not vote.set_aside), line.name in vote.ballot.struck
             if said and vote.set_aside:
                 said = _("原结果：%(outcome)s") % {"outcome": said}
-            rows.append(Row(file.name(line.name), line, struck, piles, elected, said, stacked))
+            rows.append(Row(file.get_candidate_name(line.name), line, struck, piles, elected, said, stacked))
         if vote.piles:
             rows.sort(key=lambda row: (not row.elected, -row.line.yes))
         found.append(Post(wording.office(file.state.rules, post.key), post.seats, total.void_posts[post.key], rows))

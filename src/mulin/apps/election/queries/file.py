@@ -44,16 +44,16 @@ class File:
         """Return the candidates, by the key that entries use for them."""
         return {str(one.order): one for one in self.row.candidates.select_related("office")}
 
-    def name(self, key: str) -> str:
+    def get_candidate_name(self, key: str) -> str:
         """Return a candidate's name as the ballot shows it, or the name in a write-in key."""
         return key.removeprefix(UNKNOWN) if key.startswith(UNKNOWN) else str(self.candidates[key])
 
-    def by_strokes(self, keys: Iterable[str]) -> list[str]:
+    def sort_by_stroke_order(self, keys: Iterable[str]) -> list[str]:
         """Sort candidate keys into ballot order, by the strokes of their names."""
         rows = self.candidates
         return sorted(keys, key=lambda key: (stroke_key(rows[key].name), stroke_key(rows[key].note)))
 
-    def key_of(self, vote: Vote) -> Callable[[str], str]:
+    def build_write_in_resolver(self, vote: Vote) -> Callable[[str], str]:
         """Return a function from a name written in at a vote to a candidate key; a shared name matches nobody.
 
         A nomination that never reached a ballot gives way to one of the same name that did, because a wrong

@@ -57,7 +57,10 @@ def against_names(file: File) -> list[str]:
     """
     keys = dict.fromkeys(key for _post, key in ballots.next_ballot(file.state).lines)
     said = _("%(name)s 是选票上另选的，要参加下一次投票：请先在“候选人”里点名字，记下审查或者退出。")
-    return [*namesakes(file), *(said % {"name": file.name(key)} for key in keys if not file.candidates[key].stands)]
+    return [
+        *namesakes(file),
+        *(said % {"name": file.get_candidate_name(key)} for key in keys if not file.candidates[key].stands),
+    ]
 
 
 def _next(file: File) -> tuple[str, list[str]]:
@@ -117,12 +120,12 @@ def dates(state: State) -> list[Date]:
         "candidates": day - timedelta(days=CANDIDATES_DAYS),
         "meeting": day - timedelta(days=CANDIDATES_DAYS),
         "proxies": day - timedelta(days=min(1, rules.proxy_days))
-        if state.proxies or state.hung_on("proxies")
+        if state.proxies or state.find_first_posting_date("proxies")
         else None,
         "voting": day - timedelta(days=VOTING_DAYS),
     }
     found = [
-        Date(by, str(NOTICES[kind]), kind, state.hung_on(kind), kind in state.stale)
+        Date(by, str(NOTICES[kind]), kind, state.find_first_posting_date(kind), kind in state.stale)
         for kind, by in notices.items()
         if by
     ]
@@ -131,7 +134,9 @@ def dates(state: State) -> list[Date]:
     if rules.proxies:
         found.append(Date(day - timedelta(days=rules.proxy_days), _("办委托的最后一天")))
     found.append(Date(day, _("投票，当场计票")))
-    found.append(Date(day, str(NOTICES["result"]), "result", state.hung_on("result"), "result" in state.stale))
+    found.append(
+        Date(day, str(NOTICES["result"]), "result", state.find_first_posting_date("result"), "result" in state.stale)
+    )
     if rules.handover_days:
         found.append(Date(day + timedelta(days=rules.handover_days), _("移交工作的最后一天"), hung=state.handed_on))
     return sorted(found, key=lambda one: one.day)
@@ -176,7 +181,8 @@ def standing(file: File) -> list[Standing]:
     ballot_lines = [line for vote in state.votes for line in vote.ballot.lines]
     later = {key for _post, key in (*ballot_lines, *ballots.next_ballot(state).lines)}
     for key in sorted(
-        file.by_strokes(state.runners), key=lambda key: min(map(wording.POSTS.index, state.runners[key].posts))
+        file.sort_by_stroke_order(state.runners),
+        key=lambda key: min(map(wording.POSTS.index, state.runners[key].posts)),
     ):
         one, row = state.runners[key], file.candidates[key]
         if not one.written or key in won or key in later or state.rules.recommends:
@@ -191,7 +197,11 @@ def standing(file: File) -> list[Standing]:
 def elected(file: File) -> list[tuple[str, str]]:
     """Return each filled post with the names of those elected to it."""
     seated, rules = file.state.seated, file.state.rules
-    return [(wording.office(rules, post), _("、").join(map(file.name, keys))) for post, keys in seated.items() if keys]
+    return [
+        (wording.office(rules, post), _("、").join(map(file.get_candidate_name, keys)))
+        for post, keys in seated.items()
+        if keys
+    ]
 
 
 def seats(state: State) -> str:

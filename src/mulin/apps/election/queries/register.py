@@ -70,19 +70,19 @@ class Stations:
         pairs = sorted(served.values_list("places__path", "order"), reverse=True)
         self.places = [(path, file.boxes[order]) for path, order in pairs]
 
-    def of(self, voter: Voter) -> Box | None:
+    def find_voter_box(self, voter: Voter) -> Box | None:
         """Return a voter's ballot box, or None while there is no polling station."""
-        return self._at(voter.box_id, voter.person.place_path if voter.person else "")
+        return self._find_box_for_home(voter.box_id, voter.person.place_path if voter.person else "")
 
-    def sizes(self, voters: QuerySet[Voter]) -> Counter[Box | None]:
+    def count_ballots_by_box(self, voters: QuerySet[Voter]) -> Counter[Box | None]:
         """Count the ballots that each box may issue; a proxy's ballot is issued where its holder votes."""
         found: Counter[Box | None] = Counter()
         rows = voters.filter(holder=None).values_list("box", "person__place_path").order_by()
         for box, home, own, proxies in rows.annotate(own=Count("pk", distinct=True), proxies=Count("held")):
-            found[self._at(box, home or "")] += own + proxies
+            found[self._find_box_for_home(box, home or "")] += own + proxies
         return found
 
-    def _at(self, mobile: int | None, home: str) -> Box | None:
+    def _find_box_for_home(self, mobile: int | None, home: str) -> Box | None:
         if mobile:
             return next(one for one in self.boxes if one.pk == mobile)
         first = next((one for one in self.boxes if not one.mobile), None)

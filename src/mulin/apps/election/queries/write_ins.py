@@ -38,7 +38,9 @@ def suggest_joins(file: File, sums: tally.Sums) -> list[Join]:
     votes: Counter[str] = Counter()
     for line in sums.lines:
         votes[line.name] += line.yes
-    names = {key: file.name(key) if key.startswith(UNKNOWN) else file.candidates[key].name for key in votes}
+    names = {
+        key: file.get_candidate_name(key) if key.startswith(UNKNOWN) else file.candidates[key].name for key in votes
+    }
     return [
         Join(name_key(name), votes[key], other)
         for key, name in names.items()

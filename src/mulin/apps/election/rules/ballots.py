@@ -99,7 +99,7 @@ def against_candidates(state: State) -> Iterator[str]:
 
 def against_list(state: State, listed: int) -> Iterator[str]:
     """Yield the problems with the voter list that prevent a vote; `listed` is its current length."""
-    rules, hung = state.rules, state.hung_on("list")
+    rules, hung = state.rules, state.find_first_posting_date("list")
     if not listed:
         yield _("会议的名单上还没有居民代表。") if rules.by_meeting else _("还没有登记选民。")
     elif hung is None:

@@ -99,13 +99,15 @@ def proxy_changed(state: State, fact: Fact, at: datetime) -> State:
     if fact["by"] > 0 and _past(fact, at) > state.day - timedelta(days=state.rules.proxy_days):
         raise Refusal(_("委托办得太晚了。") + wording.cited(state.rules, "proxy_days"))
     proxies = state.proxies + fact["by"]
-    stale = state.stale | {"proxies"} if proxies or state.hung_on("proxies") else state.stale - {"proxies"}
+    stale = (
+        state.stale | {"proxies"} if proxies or state.find_first_posting_date("proxies") else state.stale - {"proxies"}
+    )
     return replace(state, proxies=proxies, stale=stale)
 
 
 def objected(state: State, fact: Fact, at: datetime) -> State:
     """Add an objection to the voter list, refusing one made outside the objection period."""
-    day, hung_on, last = _past(fact, at), state.hung_on("list"), state.objections_until
+    day, hung_on, last = _past(fact, at), state.find_first_posting_date("list"), state.objections_until
     if hung_on is None or last is None or day < hung_on:
         raise Refusal(_("名单公布以后才能申诉。"))
     if day > last:
@@ -125,7 +127,11 @@ def ruled(state: State, fact: Fact, _at: datetime) -> State:
 
 
 def _with(state: State, key: str, runner: Runner) -> State:
-    stale = state.stale | {"candidates"} if state.hung_on("candidates") and not state.decided else state.stale
+    stale = (
+        state.stale | {"candidates"}
+        if state.find_first_posting_date("candidates") and not state.decided
+        else state.stale
+    )
     return replace(state, runners={**state.runners, key: runner}, stale=stale)
 
 
@@ -224,7 +230,7 @@ def box_removed(state: State, fact: Fact, _at: datetime) -> State:
 def offices_begun(state: State, fact: Fact, at: datetime) -> State:
     """Record that the elected take office, once the result is posted and uncontested."""
     need(not state.running and any(state.seated.values()), _("还没有选举结果。"))
-    need(state.hung_on("result") and "result" not in state.stale, _("请先把选举结果贴出来。"))
+    need(state.find_first_posting_date("result") and "result" not in state.stale, _("请先把选举结果贴出来。"))
     if state.open_seats:
         need(state.may_leave_vacant, _("名额还没有选满，请先再选一次。"))
         need(fact["vacant"], _("名额还没有选满：请再选一次，或者勾上“缺额以后补选”。"))

@@ -259,14 +259,14 @@ class State:
         """Return the pairs of candidates who are close relatives."""
         return [(key, other) for key, one in self.runners.items() for other in sorted(one.kin)]
 
-    def hung_on(self, kind: str) -> date | None:
+    def find_first_posting_date(self, kind: str) -> date | None:
         """Return the date on which a kind of notice was first posted, or None."""
         return min((one.on for one in self.notices if one.kind == kind), default=None)
 
     @property
     def objections_until(self) -> date | None:
         """Return the last day for objections to the voter list, once the list is posted."""
-        hung = self.hung_on("list")
+        hung = self.find_first_posting_date("list")
         return hung + timedelta(days=self.rules.objection_days) if hung and self.rules.objection_days else None
 
     @property
@@ -287,4 +287,4 @@ class State:
         if self.over:
             handover = [self.day + timedelta(days=rules.handover_days)] if self.awaits_handover else []
             return min([*days, *handover], default=None)
-        return min([*days, self.day - timedelta(days=0 if self.hung_on("list") else rules.list_days)])
+        return min([*days, self.day - timedelta(days=0 if self.find_first_posting_date("list") else rules.list_days)])

@@ -24,7 +24,7 @@ def _name_figure(file: File, what: str, post: str, name: str) -> str:
     if what == "spoiled":
         return _("只有%(post)s这一栏无效的张数") % {"post": office}
     said = _("%(name)s 反对") if what == "no" else _("%(name)s 赞成")
-    return f"{office} " + said % {"name": name if what == "written" else file.name(name)}
+    return f"{office} " + said % {"name": name if what == "written" else file.get_candidate_name(name)}
 
 
 def _list_differences(file: File, vote: Vote, sheet: Sheet) -> list[tuple[str, int, int]]:

@@ -108,7 +108,7 @@ def sums(request: Request, number: str) -> HttpResponse:
         if vote.ended_at
     ]
     candidates = {
-        key: {"name": file.name(key), "woman": one.woman, "withdrawn": bool(one.withdrawn)}
+        key: {"name": file.get_candidate_name(key), "woman": one.woman, "withdrawn": bool(one.withdrawn)}
         for key, one in state.runners.items()
     }
     facts = {"number": number, "rules": state.rules.facts(), "candidates": candidates, "relatives": state.relatives}
@@ -171,7 +171,7 @@ def mine(request: Request, number: str) -> HttpResponse:
         "form": form if may_object or form.is_bound else None,
         "person": person,
         "line": line,
-        "box": register.Stations(file).of(line) if line and not line.holder else None,
+        "box": register.Stations(file).find_voter_box(line) if line and not line.holder else None,
         "page": names.get_page(request.GET.get("page")) if names else None,
         "words": words,
         "objections": file.row.objections.filter(person=person).select_related("text", "ruling")

@@ -134,7 +134,7 @@ def _add(writer: Writer, demand: Demand, people: Sequence[Person], *, of_age: bo
     for person in people:
         need_voter(person, path=demand.area.path, age=ADULT, day=day, of_age=of_age)
         need(
-            demand.body != Demand.Body.DELEGATES or any(one.is_same(person.pk, person.name) for one in members),
+            demand.body != Demand.Body.DELEGATES or any(one.is_same_person(person.pk, person.name) for one in members),
             _("%(name)s 不是登记的代表，不能提议开代表会议；可以提议开居民（村民）会议。") % {"name": person.name},
         )
     Signature.objects.bulk_create(

@@ -17,7 +17,7 @@ Row = TypeVar("Row", bound=Registered)
 def open_thread(writer: Writer, kind: str, title: str, place: Place) -> Thread:
     """Open a public thread in a community for a demand, mandate or appraisal."""
     year = local_day(writer.now).year
-    return writer.open(
+    return writer.open_thread(
         kind=kind, place_code=place.code, place_path=place.path, state="open", year=year, title=title, public=True
     )
 
@@ -30,5 +30,5 @@ def take(model: type[Row], number: str) -> Row:
 def record(writer: Writer, row: Registered, verb: str, state: str) -> None:
     """Save a row, write its facts as a register entry and update its thread's state."""
     row.save()
-    writer.entry(row.thread, verb, row.facts())
-    writer.face(row.thread, state=state)
+    writer.add_entry(row.thread, verb, row.facts())
+    writer.update_thread(row.thread, state=state)

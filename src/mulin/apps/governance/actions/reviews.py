@@ -44,7 +44,7 @@ def rate(
         review.ratings.all().delete()
         for line, (fit, fair, unfit) in votes.items():
             member, facts = Member(line.person, line.name), {"name": line.name, "n": review.present}
-            need(not member.is_same(recorder, by.name), _("被评议的人不能记票，请街道或者另一位同事来记。"))
+            need(not member.is_same_person(recorder, by.name), _("被评议的人不能记票，请街道或者另一位同事来记。"))
             need(
                 0 < fit + fair + unfit <= review.present,
                 _("%(name)s 的票加起来要在 1 到 %(n)s 之间，请重新清点。") % facts,
@@ -90,17 +90,17 @@ def _unfit_before(review: Review, member: Member) -> bool:
         Review.objects.filter(place=review.place).exclude(pk=review.pk).order_by("meeting__starts_at", "pk").last()
     )
     ratings = earlier.ratings.all() if earlier else ()
-    return any(member.is_same(one.person_id, one.name) and one.grade == "unfit" for one in ratings)
+    return any(member.is_same_person(one.person_id, one.name) and one.grade == "unfit" for one in ratings)
 
 
 def _dismiss(review: Review, member: Member, day: date, now: datetime) -> None:
     """End a member's committee offices and membership, and notify the sub-district office of the vacancy."""
     where = {"group__kind": Kind.COMMITTEE, "group__place_path__startswith": review.place.path, "starts_on__lte": day}
     for office in Office.objects.filter(**where).exclude(ends_on__lte=day):
-        if member.is_same(office.person_id, office.holder_name):
+        if member.is_same_person(office.person_id, office.holder_name):
             end_office(office=office, on=max(day, office.starts_on + timedelta(days=1)), by=SYSTEM, now=now)
     for row in Membership.objects.filter(**where, ends_on=None):
-        if member.is_same(row.person_id, row.person.name):
+        if member.is_same_person(row.person_id, row.person.name):
             leave(group=row.group, person=row.person, on=day, by=SYSTEM, now=now)
     offices = Group.objects.filter(kind=Kind.OFFICE, ended_on=None)
     recipients = [audience.Recipient(direct.to_unit(one, review.place.path)) for one in offices]

@@ -40,7 +40,7 @@ def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, i
     ratings, votes = list(Rating.objects.filter(review__meeting=meeting)), {}
     for line in members:
         member = Member(line.person, line.name)
-        if hers := next((one for one in ratings if member.is_same(one.person_id, one.name)), None):
+        if hers := next((one for one in ratings if member.is_same_person(one.person_id, one.name)), None):
             ratings.remove(hers)
             votes.update({f"{line.uuid}-{grade}": getattr(hers, grade) for grade in rules.GRADES})
     return votes

@@ -166,8 +166,8 @@ def _build_actions(file: File, by: Viewer) -> dict[str, Action]:
         offered.discard("agreement_drafted")
     if state.public and state.phase in rules.UNSIGNED and by.can("meeting.call", file.case.place.path):
         offered.add("public")
-    parties = [(one.order, file.label(one)) for one in file.parties]
-    terms: dict[str, Any] = {"text": file.latest(Note.Kind.TERMS), "perform_by": state.perform_by}
+    parties = [(one.order, file.format_party_label(one)) for one in file.parties]
+    terms: dict[str, Any] = {"text": file.get_latest_note(Note.Kind.TERMS), "perform_by": state.perform_by}
     usual: dict[str, Any] = {"on": timezone.localdate(), "draft": state.draft}
 
     def run(step: Step, form: Form) -> None:
@@ -228,7 +228,7 @@ def show_case(request: Request, file: File) -> HttpResponse:
         dated=case,
         context=lambda: {
             "file": file,
-            "dispute": file.latest(Note.Kind.DISPUTE),
+            "dispute": file.get_latest_note(Note.Kind.DISPUTE),
             "status": build_status_cell(case),
             "steps": _list_steps(state),
             "due": build_due_cell(case.due_on, timezone.localdate()),

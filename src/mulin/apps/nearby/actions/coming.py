@@ -61,7 +61,7 @@ def offer(
             source=tidy(source)[:200],
             starts_on=local_day(now),
         )
-        acts.say("coming_offered", service=str(row.uuid), does=row.does)
+        acts.add_entry("coming_offered", service=str(row.uuid), does=row.does)
         idempotency.settle(key, str(row.uuid))
     return row
 
@@ -73,4 +73,4 @@ def end_offer(*, row: HomeService, by: Viewer, now: datetime) -> None:
         ended = HomeService.objects.filter(pk=row.pk, ends_on=None)
         # `ends_on` is the last valid day: yesterday, but never before the first day.
         if ended.update(ends_on=max(local_day(now) - timedelta(days=1), row.starts_on)):
-            acts.say("coming_ended", service=str(row.uuid), does=row.does)
+            acts.add_entry("coming_ended", service=str(row.uuid), does=row.does)

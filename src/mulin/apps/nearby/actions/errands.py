@@ -47,7 +47,7 @@ def add_errand(
             papers_en=papers_en.strip()[:LONGEST],
             order=0 if last is None else last + 1,
         )
-        acts.say("errand_listed", place=str(facility.uuid), name=facility.name, errand=kept)
+        acts.add_entry("errand_listed", place=str(facility.uuid), name=facility.name, errand=kept)
 
 
 def drop_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
@@ -56,7 +56,7 @@ def drop_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
     need_at(by, VERB, facility.place_path)
     with acting(facility.place_path, by=by, now=now, moves=False) as acts:
         if Errand.objects.filter(pk=errand.pk).delete()[0]:
-            acts.say("errand_dropped", place=str(facility.uuid), name=facility.name, errand=errand.name)
+            acts.add_entry("errand_dropped", place=str(facility.uuid), name=facility.name, errand=errand.name)
 
 
 def add_picture(*, facility: Facility, data: bytes, caption: str, by: Viewer, now: datetime) -> None:
@@ -69,7 +69,7 @@ def add_picture(*, facility: Facility, data: bytes, caption: str, by: Viewer, no
         if file.content_type != "image/jpeg":
             raise Refusal(_("这里只放照片。"))
         Picture.objects.create(facility=facility, file=file)
-        acts.say("place_photographed", place=str(facility.uuid), name=facility.name, files=[file.sha256])
+        acts.add_entry("place_photographed", place=str(facility.uuid), name=facility.name, files=[file.sha256])
 
 
 def drop_picture(*, picture: Picture, by: Viewer, now: datetime) -> None:

@@ -71,7 +71,7 @@ def add_facility(*, said: Facts, by: Viewer, now: datetime, key: str = "") -> Fa
             return Facility.objects.get(uuid=known)
         row = _clean(said, Facility(starts_on=local_day(now)))
         row.save()
-        acts.say("place_opened", **facts_of(row))
+        acts.add_entry("place_opened", **facts_of(row))
         idempotency.settle(key, str(row.uuid))
     return row
 
@@ -89,7 +89,7 @@ def change_facility(*, facility: Facility, said: Facts, by: Viewer, now: datetim
             row.save()
             if row.hours != hours:
                 FormerHours.objects.create(facility=row, hours=hours, replaced_at=now)
-            acts.say("place_changed", **facts_of(row))
+            acts.add_entry("place_changed", **facts_of(row))
     return row
 
 
@@ -102,7 +102,7 @@ def close_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
             # `ends_on` is the last valid day: yesterday, but never before the first day.
             row.ends_on = max(local_day(now) - timedelta(days=1), row.starts_on)
             row.save(update_fields=["ends_on"])
-            acts.say("place_closed", **facts_of(row))
+            acts.add_entry("place_closed", **facts_of(row))
 
 
 def reopen_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
@@ -113,7 +113,7 @@ def reopen_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
         if row.ends_on is not None:
             row.ends_on = None
             row.save(update_fields=["ends_on"])
-            acts.say("place_opened", **facts_of(row))
+            acts.add_entry("place_opened", **facts_of(row))
 
 
 def read_in(*, rows: Sequence[Facility], source: str, place_path: str, by: Viewer, now: datetime) -> int:
@@ -124,5 +124,5 @@ def read_in(*, rows: Sequence[Facility], source: str, place_path: str, by: Viewe
         new = [row for row in rows if row.key not in known]
         Facility.objects.bulk_create(new, batch_size=500)
         if new:
-            acts.say("places_read_in", count=len(new), source=source)
+            acts.add_entry("places_read_in", count=len(new), source=source)
     return len(new)

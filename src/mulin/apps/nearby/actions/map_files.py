@@ -108,7 +108,7 @@ def adopt_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None =
             source=held.name, credit=held.credit, ways=ways, data=held.data, added_by=by.ref, added_at=now
         )
         held.save(update_fields=["survey"])
-        acts.say("ways_read_in", ways=ways, source=held.name)
+        acts.add_entry("ways_read_in", ways=ways, source=held.name)
 
 
 def take_back_map(*, survey: int, place: Place, by: Viewer, now: datetime) -> None:
@@ -124,7 +124,7 @@ def take_back_map(*, survey: int, place: Place, by: Viewer, now: datetime) -> No
             survey=newest, defaults={"place_path": place.path, "state": MapFile.READY, **facts}
         )
         newest.delete()
-        acts.say("ways_taken_back", source=newest.source)
+        acts.add_entry("ways_taken_back", source=newest.source)
 
 
 def delete_map_file(*, row: MapFile, by: Viewer, now: datetime) -> None:  # noqa: ARG001
@@ -143,15 +143,15 @@ def _read_file(work: Work, row: MapFile, folder: Path) -> dict[str, Any]:
         return {"state": MapFile.BROKEN, "problem": str(EXPIRED)}
     try:
         with work.held():
-            work.write(done=0, size=STEPS)
+            work.update_job_row(done=0, size=STEPS)
             storage.download(row.stored_as, folder / "upload")
             with (folder / "upload").open("rb") as file:
                 path = unpack_extract(file, folder)
-            work.write(done=1)
+            work.update_job_row(done=1)
             settlements = read_settlements(path)
-            work.write(done=2)
+            work.update_job_row(done=2)
             raw = clip_ways(path, settlements, where=row.where, radius_km=row.radius_km)
-            work.write(done=3)
+            work.update_job_row(done=3)
             features = read_features(path, build_margin(measure_extent(raw)))
     except reach.BadExtract:
         return {"state": MapFile.BROKEN, "problem": str(WRONG_FILE["cut"])}

@@ -68,7 +68,7 @@ def mark(
             set_by=by.ref,
             set_at=now,
         )
-        acts.say("way_marked", mark=str(row.uuid), kind=kind, name=row.name, hours=row.hours)
+        acts.add_entry("way_marked", mark=str(row.uuid), kind=kind, name=row.name, hours=row.hours)
         idempotency.settle(key, str(row.uuid))
     return row
 
@@ -82,4 +82,4 @@ def unmark(*, row: WayEdit, by: Viewer, now: datetime) -> None:
         if held.ends_on is None or held.ends_on >= today:
             held.ends_on = today - timedelta(days=1)
             held.save(update_fields=["ends_on"])
-            acts.say("way_unmarked", mark=str(held.uuid), kind=held.kind, name=held.name)
+            acts.add_entry("way_unmarked", mark=str(held.uuid), kind=held.kind, name=held.name)

@@ -34,7 +34,7 @@ def report(*, facility: Facility, what: str, words: str, by: Viewer, now: dateti
         Report.objects.create(
             facility=facility, place_path=facility.place_path, what=what, words=tidy(words)[:200], at=now
         )
-        acts.say("place_reported", place=str(facility.uuid), name=facility.name, what=what)
+        acts.add_entry("place_reported", place=str(facility.uuid), name=facility.name, what=what)
 
 
 def looked(*, facility: Facility, right: bool, by: Viewer, now: datetime) -> None:
@@ -42,5 +42,5 @@ def looked(*, facility: Facility, right: bool, by: Viewer, now: datetime) -> Non
     need_at(by, "map.edit", facility.place_path)
     with acting(facility.place_path, by=by, now=now) as acts:
         if Report.objects.filter(facility=facility, looked_at=None).update(looked_at=now, right=right, words=""):
-            acts.say("report_looked_at", place=str(facility.uuid), name=facility.name, right=right)
+            acts.add_entry("report_looked_at", place=str(facility.uuid), name=facility.name, right=right)
         Facility.objects.filter(pk=facility.pk).update(checked_on=local_day(now))

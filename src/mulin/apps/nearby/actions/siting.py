@@ -58,7 +58,7 @@ def _begin(kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Vi
         earlier = idempotency.claim(key, now=now)
         if earlier is not None:
             return Study.objects.select_related("thread", "place").get(thread__number=earlier)
-        thread = writer.open(
+        thread = writer.open_thread(
             kind=kind,
             place_code=place.code,
             place_path=place.path,
@@ -69,7 +69,7 @@ def _begin(kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Vi
         study = Study.objects.create(
             thread=thread, place=place, place_path=place.path, asked=canon.dumps(asked), asked_at=now
         )
-        writer.entry(thread, verb, asked)
+        writer.add_entry(thread, verb, asked)
         jobs.ask(JOB, by=by, now=now, key=f"{JOB}:{thread.number}", facts={"number": thread.number})
         idempotency.settle(key, thread.number)
     return study
@@ -82,8 +82,8 @@ def _take(number: str) -> Study:
 def _move(writer: Writer, study: Study, to: str, **facts: Any) -> None:
     verb = f"{study.thread.kind}_{to}"
     state = rules.step(study.thread.state, verb)
-    writer.entry(study.thread, verb, facts)
-    writer.face(study.thread, state=state)
+    writer.add_entry(study.thread, verb, facts)
+    writer.update_thread(study.thread, state=state)
 
 
 def work_out(*, number: str, now: datetime) -> Study:
@@ -129,7 +129,7 @@ def show(*, number: str, by: Viewer, now: datetime) -> Study:
             few = study.answer and json.loads(study.answer)["after"]["people"] < rules.FEWEST
             need(not few, _("这是为不到十个人算的，给大家看就认得出是谁。"))
             _move(writer, study, rules.SHOWN)
-            writer.face(study.thread, public=True)
+            writer.update_thread(study.thread, public=True)
     return study
 
 

@@ -22,5 +22,5 @@ def read_ways(*, raw: reach.RawWays, source: str, credit: str, place: Place, by:
         survey = Survey.objects.create(
             source=source, credit=credit, ways=ways, data=walking.pack(raw), added_by=by.ref, added_at=now
         )
-        acts.say("ways_read_in", ways=ways, source=source)
+        acts.add_entry("ways_read_in", ways=ways, source=source)
     return survey

@@ -51,7 +51,7 @@ def coming(request: Request) -> HttpResponse:
     )
     if request.method == "POST":
         return serve_action(request, _build_subject(), add)
-    rows = HomeService.objects.filter(viewer.scope(VERB)).filter(on(local_day(now)))
+    rows = HomeService.objects.filter(viewer.build_scope_filter(VERB)).filter(on(local_day(now)))
     listing = Listing(
         title=gettext_lazy("上门服务"),
         parent=link_overview(),

@@ -64,7 +64,7 @@ def link_overview() -> Link:
 def facility_list(request: Request) -> HttpResponse:
     """List the facilities that are open, reported as wrong, or closed."""
     viewer, today, known = request.viewer, local_day(timezone.now()), dict(needs())
-    mine, view = Facility.objects.filter(viewer.scope(VERB)), request.GET.get("view")
+    mine, view = Facility.objects.filter(viewer.build_scope_filter(VERB)), request.GET.get("view")
     mine = mine.annotate(reported=Exists(Report.objects.filter(facility=OuterRef("pk"), looked_at=None)))
     reported = mine.filter(reported=True)
     rows = {"reported": reported, "closed": mine.filter(ends_on__lt=today)}.get(view or "", mine.filter(on(today)))
@@ -137,7 +137,7 @@ def _doors(form: Any, shown: Placing) -> str:
     name = "community" if "community" in form.fields else "place"
     home = form.fields[name].queryset.filter(code=form.data.get(name, "").replace("\x00", "")).first()
     try:
-        if home and shown.read_doors(form.data.get("points", "").replace("\x00", ""), home.path):
+        if home and shown.resolve_typed_doors(form.data.get("points", "").replace("\x00", ""), home.path):
             form.data["points"] = shown.text
     except Refusal as no:
         shown.points = []
@@ -151,7 +151,7 @@ def pressed(request: Request, form: Any, shown: Placing | None) -> bool:
         return False
     form.data = form.data.copy()
     wrong = _doors(form, shown) if form.is_bound else ""
-    if not shown.press(request.POST):
+    if not shown.apply_map_input(request.POST):
         if wrong:
             form.errors.pop("points", None)
             form.add_error("points", wrong)

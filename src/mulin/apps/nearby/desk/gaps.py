@@ -89,7 +89,7 @@ def overview(request: Request) -> HttpResponse:
         "total": found[0].total if found else 0,
         "reports": waiting.order_by("at")[:8],
         "reported": waiting.values("facility").distinct().count(),
-        "facilities": Facility.objects.filter(viewer.scope(VERB)).filter(on(today)).count(),
+        "facilities": Facility.objects.filter(viewer.build_scope_filter(VERB)).filter(on(today)).count(),
         "unconnected": len(_list_faults(known.ground, viewer)) if known else 0,
         "nowhere": quality.buildings_without_a_point(viewer).count(),
         "to_ask": quality.to_ask(viewer, today).count(),
@@ -168,7 +168,7 @@ def gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     if (known := _answer(request, now)) is None:
         return render(request, "nearby/no_ways.html")
     wanted = _need(known, need)
-    part = gate.get(Place.objects.filter(viewer.scope(VERB, "path")), viewer, "read", uuid=uuid)
+    part = gate.get(Place.objects.filter(viewer.build_scope_filter(VERB, "path")), viewer, "read", uuid=uuid)
     mine = people.behind(known.ground, now)
     found = next((one for one in gaps(known, mine, [part.path], need) if one.part == part.path), None)
     through = gates.try_gate(known, mine, found, need) if found else None

@@ -55,7 +55,7 @@ def _name_mark(row: WayEdit) -> str:
 def mark_list(request: Request) -> HttpResponse:
     """List the map corrections in force today."""
     viewer = request.viewer
-    rows = WayEdit.objects.filter(viewer.scope(VERB)).filter(on(local_day(timezone.now())))
+    rows = WayEdit.objects.filter(viewer.build_scope_filter(VERB)).filter(on(local_day(timezone.now())))
     listing = Listing(
         title=gettext_lazy("路网标注"),
         subtitle=_("地图上没有的门、小路、坡道和施工"),

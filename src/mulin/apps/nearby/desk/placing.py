@@ -59,7 +59,7 @@ class Placing:
         """Return the visible area of the map."""
         return Frame(*map_svg.spot_of(self.ground, *self.middle), self.half)
 
-    def read_doors(self, text: str, within: str) -> bool:
+    def resolve_typed_doors(self, text: str, within: str) -> bool:
         """Set the points from text that includes door numbers, centring on the last; return whether it did."""
         parts = [part for part in re.split(r"[;；\n]", text) if part.strip()]
         if all(map(DEGREES.search, parts)):
@@ -72,7 +72,7 @@ class Placing:
         self.points, self.middle = points, points[-1]
         return True
 
-    def press(self, data: Mapping[str, str]) -> bool:
+    def apply_map_input(self, data: Mapping[str, str]) -> bool:
         """Apply a click, zoom or undo on the map; return whether the form was sent by one of these."""
         if data.get("zoom") in {"in", "out"}:
             self.half = max(LEAST, min(MOST, self.half // 2 if data["zoom"] == "in" else self.half * 2))
@@ -88,7 +88,7 @@ class Placing:
                 return True
             if all(map(str.isdigit, sent)):
                 x, y = (min(int(pixels), wide) * SIZE // wide for pixels in sent)
-                pressed = map_svg.point_of(self.ground, self.frame.metres((x, y)))
+                pressed = map_svg.point_of(self.ground, self.frame.to_local_metres((x, y)))
                 self.points = [*self.points, pressed] if self.many else [pressed]
                 return True
         return False

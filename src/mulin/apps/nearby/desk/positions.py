@@ -35,10 +35,14 @@ STEPS_TO_EDGE = 5
 
 def _list_rows(viewer: Viewer, today: date) -> list[Row]:
     """Return the viewer's buildings in house number order, then their facilities."""
-    buildings = Place.objects.filter(viewer.scope(VERB, "path"), kind=Kind.BUILDING).select_related("parent")
+    buildings = Place.objects.filter(viewer.build_scope_filter(VERB, "path"), kind=Kind.BUILDING).select_related(
+        "parent"
+    )
     # Ordering by length first puts building 2 before building 10.
     buildings = buildings.defer("shape", "parent__shape").order_by("parent__path", Length("code"), "code")
-    facilities = Facility.objects.filter(viewer.scope(VERB), on(today)).order_by("place_path", "need", "pk")
+    facilities = Facility.objects.filter(viewer.build_scope_filter(VERB), on(today)).order_by(
+        "place_path", "need", "pk"
+    )
     return [*gate.visible(buildings, viewer, "list"), *gate.visible(facilities, viewer, "list")]
 
 
@@ -94,7 +98,7 @@ def place_row(request: Request) -> HttpResponse:
     with attempt() as tried:
         if sent.get("move") in DIRECTIONS:
             _move_pin(shown, sent["move"])
-        elif shown.press(sent):
+        elif shown.apply_map_input(sent):
             if sent.get("zoom") and shown.points:
                 shown.middle = shown.points[0]
         elif sent.get("clear"):

@@ -235,7 +235,7 @@ def study(request: Request, number: str) -> HttpResponse:
 
 def _meetings(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
     """Return the upcoming meetings of a study's place that do not have the study on their agenda."""
-    coming = Meeting.objects.filter(viewer.scope(siting.SHOW), place_path__startswith=row.place_path)
+    coming = Meeting.objects.filter(viewer.build_scope_filter(siting.SHOW), place_path__startswith=row.place_path)
     coming = coming.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
     return (
         coming.exclude(agenda__about=row.thread.number).select_related("thread").order_by("starts_at", "pk")[:MEETINGS]
@@ -282,7 +282,7 @@ def tried(request: Request, number: str, site: int) -> HttpResponse:
     shown = placing(known, request.GET, start=start, points=[start])
     door = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
     with attempt() as sought:
-        if not shown.press(request.GET) and door.strip():
+        if not shown.apply_map_input(request.GET) and door.strip():
             shown.points = [point_of_door(row.place.path, door)]
             shown.middle = shown.points[0]
     lon, lat = shown.points[0] if shown.points else start

@@ -84,12 +84,12 @@ class Way:
 def open_now(facility: Facility, local: datetime, *, holiday: bool) -> bool | None:
     """Return whether a facility is open at a local time, or None if its hours are unknown."""
     hours = kept(facility.hours)
-    return None if hours is None else hours.open_at(local, holiday=holiday)
+    return None if hours is None else hours.is_open_at(local, holiday=holiday)
 
 
 def holiday(local: datetime) -> bool:
     """Return whether a day is a public holiday: a weekday on which offices are closed."""
-    return local.weekday() < SATURDAY and not calendar().works(local.date())
+    return local.weekday() < SATURDAY and not calendar().is_working_day(local.date())
 
 
 def answer(ground: Ground, pace: str, *, at: datetime | None = None) -> Answer:
@@ -110,7 +110,9 @@ def answer(ground: Ground, pace: str, *, at: datetime | None = None) -> Answer:
         numbers = [number for number in numbers if open_now(ground.facilities[number], local, holiday=free)]
         gates = reach.gates(ground.net).items()
         shut = tuple(node for node, hours in gates if hours and not any(a <= minute < b for a, b in hours))
-    return ground.once(("circle", pace, tuple(numbers), shut), lambda: _answer(ground, walker, tuple(numbers), minute))
+    return ground.memoize(
+        ("circle", pace, tuple(numbers), shut), lambda: _answer(ground, walker, tuple(numbers), minute)
+    )
 
 
 def _answer(ground: Ground, walker: reach.Walker, open_: tuple[int, ...], minute: int | None) -> Answer:
@@ -127,7 +129,7 @@ def _answer(ground: Ground, walker: reach.Walker, open_: tuple[int, ...], minute
 def nearest(known: Answer, building: int) -> list[Near]:
     """Return the nearest facility of every need from one building, in the order of the needs."""
     seconds, which = known.doors
-    unplaced = known.ground.list_unplaced(known.ground.buildings[building])
+    unplaced = known.ground.list_unmapped_facilities(known.ground.buildings[building])
     found = []
     for column, need in enumerate(known.ground.needs):
         item = int(which[building, column])

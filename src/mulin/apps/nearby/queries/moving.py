@@ -38,7 +38,7 @@ def moved(ground: Ground, study: Study, number: int, to: Point, now: datetime) -
         rest = np.delete(planned, number, axis=1).min(axis=1, initial=LONG_S)
         return known, np.minimum(rest, known.kept), planned.min(axis=1)
 
-    known, rest, planned = ground.once(("moved", study.pk, number, people.tobytes()), others)
+    known, rest, planned = ground.memoize(("moved", study.pk, number, people.tobytes()), others)
     counted = (known.weight > 0) & (planned < LONG_S)
     after = np.minimum(rest, walks(ground, known.cost, there)[:, 0])
     return figures(after[counted], known.weight[counted])

@@ -40,18 +40,18 @@ class Task:
     weight: Ints
     must: tuple[int, ...] = ()
 
-    def value(self, seconds: Ints) -> Ints:
+    def compute_objective(self, seconds: Ints) -> Ints:
         """Compute the objective for each column of walking times; lower is better."""
         if self.aim == FAR:
             found: Ints = seconds.max(axis=0)
             return found
         return self.weight @ ((seconds > LIMIT_S) if self.aim == WITHIN else seconds)
 
-    def good(self, value: int) -> int:
+    def to_comparable_value(self, value: int) -> int:
         """Convert an objective to the figure people compare: for ten-minute coverage, the residents covered."""
         return int(self.weight.sum()) - value if self.aim == WITHIN else value
 
-    def exchanges(self, chosen: Sequence[int]) -> list[Exchange]:
+    def list_site_swaps(self, chosen: Sequence[int]) -> list[Exchange]:
         """Return every plan that differs from the chosen one in a single site, best first."""
         found = []
         for gone in chosen:
@@ -60,7 +60,7 @@ class Task:
             rest = tuple(column for column in chosen if column != gone)
             near = self.seconds[:, list(rest)].min(axis=1, initial=int(self.seconds.max()))
             time = np.minimum(near[:, None], self.seconds)
-            values, steps = self.value(time).tolist(), (self.weight @ time).tolist()
+            values, steps = self.compute_objective(time).tolist(), (self.weight @ time).tolist()
             found += [
                 Exchange(value, walked, gone, column, rest)
                 for column, (value, walked) in enumerate(zip(values, steps, strict=True))
@@ -78,23 +78,23 @@ class Task:
             plan = siting.p_centre(self.seconds, self.count, fixed=self.must, max_nodes=CASES)
         while True:
             steps = int(self.weight @ self.seconds[:, list(plan.sites)].min(axis=1))
-            best = next(iter(self.exchanges(plan.sites)), None)
+            best = next(iter(self.list_site_swaps(plan.sites)), None)
             if best is None or best.value > plan.value or best.steps >= steps:
                 return plan
-            plan = self._moved(plan, sorted([*best.rest, best.column]))
+            plan = self._replace_plan_sites(plan, sorted([*best.rest, best.column]))
 
-    def _moved(self, plan: siting.Siting, sites: list[int]) -> siting.Siting:
-        nearest = self._costs()[:, sites].argmin(axis=1)
+    def _replace_plan_sites(self, plan: siting.Siting, sites: list[int]) -> siting.Siting:
+        nearest = self._build_cost_matrix()[:, sites].argmin(axis=1)
         return replace(plan, sites=tuple(sites), assign=np.array(sites, np.int64)[nearest])
 
-    def _costs(self) -> Ints:
+    def _build_cost_matrix(self) -> Ints:
         return (self.seconds > LIMIT_S).astype(np.int64) if self.aim == WITHIN else self.seconds
 
     def verify(self, plan: siting.Siting) -> bool:
         """Check without a solver that a plan is feasible, has its stated value and is optimal."""
         if self.aim == FAR:
             return siting.verify_centre(self.seconds, self.count, plan, fixed=self.must)
-        return siting.verify(self._costs(), self.count, plan, weight=self.weight, fixed=self.must)
+        return siting.verify(self._build_cost_matrix(), self.count, plan, weight=self.weight, fixed=self.must)
 
 
 def pack(task: Task, plan: siting.Siting) -> bytes:

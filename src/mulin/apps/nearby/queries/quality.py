@@ -25,7 +25,9 @@ class Fault:
 
 def buildings_without_a_point(viewer: Viewer) -> QuerySet[Place]:
     """Return the viewer's buildings that have no coordinates."""
-    return Place.objects.filter(viewer.scope("map.edit", "path"), kind=Kind.BUILDING, lat_e7=None).order_by("path")
+    return Place.objects.filter(
+        viewer.build_scope_filter("map.edit", "path"), kind=Kind.BUILDING, lat_e7=None
+    ).order_by("path")
 
 
 def not_connected(ground: Ground, viewer: Viewer) -> list[Fault]:
@@ -48,12 +50,12 @@ def marks_without_a_way(ground: Ground, viewer: Viewer) -> list[Fault]:
 
 def list_unplaced_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the viewer's current facilities that have no coordinates."""
-    rows = Facility.objects.filter(on(today), viewer.scope("map.edit"), lat_e7=None)
+    rows = Facility.objects.filter(on(today), viewer.build_scope_filter("map.edit"), lat_e7=None)
     return rows.order_by("place_path", "need", "pk")
 
 
 def to_ask(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the facilities with unknown hours or step-free access, or not checked for a year."""
     old = Q(checked_on=None) | Q(checked_on__lt=today - OLD_NEWS)
-    rows = Facility.objects.filter(on(today)).filter(viewer.scope("map.edit"))
+    rows = Facility.objects.filter(on(today)).filter(viewer.build_scope_filter("map.edit"))
     return rows.filter(Q(hours="") | Q(step_free="") | old).order_by("place_path", "need", "pk")

@@ -171,11 +171,11 @@ def _communities(ground: Ground, weight: Ints, today: Ints, after: Ints) -> list
 
 def _others(ground: Ground, sites: _Sites, task: Task, plan: siting.Siting) -> list[dict[str, Any]]:
     """Return the best single-site alternative of each compound or hamlet, unless it is much worse."""
-    best = task.good(plan.value)
+    best = task.to_comparable_value(plan.value)
     seen = {_part(_site(ground, sites, column)["near"]) for column in plan.sites}
     found: list[dict[str, Any]] = []
-    for one in task.exchanges(plan.sites):
-        if abs(task.good(one.value) - best) * 100 > best * MARGIN or len(found) == OTHERS:
+    for one in task.list_site_swaps(plan.sites):
+        if abs(task.to_comparable_value(one.value) - best) * 100 > best * MARGIN or len(found) == OTHERS:
             break
         site = _site(ground, sites, one.column)
         if _part(site["near"]) in seen:

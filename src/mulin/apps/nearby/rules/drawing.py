@@ -27,17 +27,17 @@ class Frame(NamedTuple):
     y: float
     half: float
 
-    def spot(self, at: Metres) -> Spot:
+    def to_drawing_units(self, at: Metres) -> Spot:
         """Convert local metres to a position on the drawing; north is up."""
         scale = SIZE / (2 * self.half)
         return round((at[0] - self.x + self.half) * scale), round((self.y + self.half - at[1]) * scale)
 
-    def metres(self, spot: Spot) -> Metres:
+    def to_local_metres(self, spot: Spot) -> Metres:
         """Convert a position on the drawing to local metres."""
         scale = 2 * self.half / SIZE
         return spot[0] * scale + self.x - self.half, self.y + self.half - spot[1] * scale
 
-    def near(self, at: Metres, beyond: float = 1.0) -> bool:
+    def contains_point(self, at: Metres, beyond: float = 1.0) -> bool:
         """Return whether a point lies inside the frame, scaled by the factor `beyond`."""
         return abs(at[0] - self.x) <= self.half * beyond and abs(at[1] - self.y) <= self.half * beyond
 
@@ -53,7 +53,7 @@ class Frame(NamedTuple):
         return Frame(*door, half)
 
     @staticmethod
-    def along(points: Sequence[Metres]) -> Frame:
+    def around_points(points: Sequence[Metres]) -> Frame:
         """Return a frame wide enough for all the points."""
         xs, ys = [x for x, _y in points], [y for _x, y in points]
         half = max(max(xs) - min(xs), max(ys) - min(ys), LEAST_M) * 0.6
@@ -73,7 +73,7 @@ def names(frame: Frame, streets: Iterable[tuple[str, Sequence[Metres]]]) -> list
     """Position each street name once, on the street's longest straight segment that has room for it."""
     best: dict[str, tuple[float, Spot, Spot]] = {}
     for text, course in streets:
-        for one, other in pairwise([frame.spot(at) for at in course if frame.near(at)]):
+        for one, other in pairwise([frame.to_drawing_units(at) for at in course if frame.contains_point(at)]):
             length = hypot(other[0] - one[0], other[1] - one[1])
             if length > best.get(text, (LETTER * (len(text) + 1), one, other))[0]:
                 best[text] = (length, one, other)
@@ -102,9 +102,9 @@ def marks(frame: Frame, places: Iterable[tuple[int, Metres]], taken: Sequence[Sp
     step = 2 * RADIUS + 4
     low, high = RADIUS + 2, SIZE - RADIUS - 2
     for number, at in places:
-        if not frame.near(at):
+        if not frame.contains_point(at):
             continue
-        x, y = frame.spot(at)
+        x, y = frame.to_drawing_units(at)
         spots = [
             (min(max(x + step * across, low), high), min(max(y + step * up, low), high))
             for up in _ASIDE

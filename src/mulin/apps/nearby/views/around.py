@@ -136,7 +136,7 @@ def building(request: Request, uuid: UUID) -> HttpResponse:
     answer = _answer(known, want, now)
     found = circle.nearest(answer, number)
     near = [one for one in found if one.within]
-    rivals = known.list_unplaced(place.path)
+    rivals = known.list_unmapped_facilities(place.path)
     context = {
         "place": place,
         "address": full_address(place),
@@ -165,7 +165,7 @@ def way(request: Request, uuid: UUID, need: str) -> HttpResponse:
     found = circle.way(_answer(known, want, now), number, need)
     if found is None:
         raise Http404
-    if not found.facility and any(row.need == need for row in known.list_unplaced(place.path)):
+    if not found.facility and any(row.need == need for row in known.list_unmapped_facilities(place.path)):
         return redirect("nearby:building", uuid)
     context = {
         "place": place,

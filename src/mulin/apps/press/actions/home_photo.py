@@ -43,7 +43,7 @@ def set_home_photo(*, place: Place, data: bytes, caption: str, by: Viewer, now: 
         kept = attachments.keep(
             acts.thread, photo, role=HOME_PHOTO, audience=Attachment.PUBLIC, caption=caption, now=now
         )
-        acts.say("home_photo_set", files=[kept.sha256])
+        acts.add_entry("home_photo_set", files=[kept.sha256])
     return kept
 
 

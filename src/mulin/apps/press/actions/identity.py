@@ -60,5 +60,5 @@ def choose(
         row.name, row.name_en, row.hue, row.motif = face.name, face.name_en, face.hue, face.motif
         row.version, row.chosen_by, row.chosen_at = row.version + 1, by.ref, now
         row.save()
-        acts.say("face_chosen", **facts(row))
+        acts.add_entry("face_chosen", **facts(row))
     return row

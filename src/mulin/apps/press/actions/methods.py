@@ -32,7 +32,7 @@ THREAD = "method"
 def _begin(writer: Writer, method: Method, verb: str, payload: dict[str, Any]) -> Method:
     """Open a new method's thread, save the method and write its first register entry."""
     method.place_path, method.state = method.place.path, rules.step("", verb)
-    method.thread = writer.open(
+    method.thread = writer.open_thread(
         kind=THREAD,
         place_code=method.place.code,
         place_path=method.place.path,
@@ -42,16 +42,16 @@ def _begin(writer: Writer, method: Method, verb: str, payload: dict[str, Any]) -
         public=method.state == SHOWN,
     )
     method.save()
-    writer.entry(method.thread, verb, payload)
+    writer.add_entry(method.thread, verb, payload)
     return method
 
 
 def _move(writer: Writer, method: Method, verb: str, payload: dict[str, Any]) -> None:
     """Write a register entry for a method and update the state of the method and its thread."""
     method.state = rules.step(method.state, verb)
-    writer.entry(method.thread, verb, payload)
+    writer.add_entry(method.thread, verb, payload)
     method.save()
-    writer.face(method.thread, state=method.state, title=method.card.title, public=method.state == SHOWN)
+    writer.update_thread(method.thread, state=method.state, title=method.card.title, public=method.state == SHOWN)
 
 
 def _said(method: Method) -> dict[str, Any]:
@@ -82,7 +82,7 @@ def copy(*, number: str, place: Place, by: Viewer, now: datetime) -> Method:
     need(original.home or original.place_id != place.pk, _("这就是你们自己的工作法。"))
     with writing(by=by, now=now) as writer:
         # Lock the original's thread, so that two simultaneous requests cannot both create a copy.
-        writer.lock(number)
+        writer.lock_thread(number)
         earlier = original.copies.select_related("thread", "place").filter(place=place, home="").first()
         if earlier is not None:
             return earlier
@@ -124,7 +124,7 @@ def change(*, number: str, card: Card, based_on: int, by: Viewer, now: datetime)
             _move(writer, method, "method_shown", _said(method))
         else:
             method.save()
-            writer.face(method.thread, title=card.title)
+            writer.update_thread(method.thread, title=card.title)
     return method
 
 

@@ -123,7 +123,7 @@ def add(*, uuid: UUID, data: bytes, taken: Taken, by: Viewer, now: datetime) -> 
         for person in taken.shown:
             _agree(person, photo, by, now)
         photo.shown.set(taken.shown)
-        writer.entry(article.thread, "article_photo", {"files": [file.sha256]})
+        writer.add_entry(article.thread, "article_photo", {"files": [file.sha256]})
     return photo
 
 
@@ -143,7 +143,7 @@ def describe(*, photo: Photo, alt: str, credit: str, focus: tuple[int, int], by:
         ):
             await_review(article, [by.ref], now)
         photo.save(update_fields=["alt", "credit", "focus_x", "focus_y"])
-        writer.entry(article.thread, "article_photo", {"files": [photo.file.sha256]})
+        writer.add_entry(article.thread, "article_photo", {"files": [photo.file.sha256]})
 
 
 def remove(*, photo: Photo, by: Viewer, now: datetime) -> None:

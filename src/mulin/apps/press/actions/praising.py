@@ -50,7 +50,7 @@ def propose(*, voice: str, person: Person, said: Wording, by: Viewer, now: datet
         earlier = idempotency.claim(key, now=now)
         if earlier is not None:
             return Article.objects.select_related("thread").get(uuid=earlier)
-        writer.lock(voice)
+        writer.lock_thread(voice)
         # A dropped draft may be started again, unless it was dropped because the person declined.
         known = Praise.objects.filter(voice=voice, person=person).exclude(article__state=State.DROPPED, declined=False)
         if before := known.select_related("article__thread").first():

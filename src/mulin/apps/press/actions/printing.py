@@ -76,7 +76,7 @@ def print_issue(*, uuid: UUID, version: int, by: Viewer, now: datetime) -> Issue
         files = keep_files(issue, acts.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large}, now)
         issue.state, issue.printed_at, issue.sheet = Issue.State.PRINTED, now, b""
         issue.save(update_fields=["state", "printed_at", "sheet"])
-        acts.say("issue_printed", name=issue.name, issue=issue.number, pages=issue.pictures.count(), files=files)
+        acts.add_entry("issue_printed", name=issue.name, issue=issue.number, pages=issue.pictures.count(), files=files)
     return issue
 
 
@@ -95,7 +95,7 @@ def take_back(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
         issue.state, issue.printed_at = Issue.State.PROOF, None
         issue.version = issue.laid = issue.version + 1  # a form from before must not publish it again
         issue.save(update_fields=["state", "printed_at", "sheet", "version", "laid"])
-        acts.say("issue_taken_back", name=issue.name, issue=issue.number)
+        acts.add_entry("issue_taken_back", name=issue.name, issue=issue.number)
         for output in outputs:
             output.delete()
             attachments.drop(output.file, by=by, now=now)
@@ -118,5 +118,5 @@ def correct(*, uuid: UUID, key: str, text: str, by: Viewer, now: datetime) -> Co
         raise Refusal(_("这一期没有这篇稿子。"))
     with acts_of(issue.place_path, kind=KIND, title=issue.name, by=by, now=now, public=True) as acts:
         row = Correction.objects.create(issue=issue, key=key, text=text, by=by.ref, at=now)
-        acts.say("issue_corrected", name=issue.name, issue=issue.number, piece=piece.heading, text=text)
+        acts.add_entry("issue_corrected", name=issue.name, issue=issue.number, piece=piece.heading, text=text)
     return row

@@ -65,7 +65,7 @@ def confirm(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
         article = take(uuid, by, PUBLISH)
         need(article.state == State.PUBLISHED and article.unreviewed_at, _("这一篇不需要补审，可能同事刚审过。"))
         need(by.ref not in article.unreviewed_by.split(), _("这是您写的或发布的，要请同事审核。"))
-        writer.entry(article.thread, "article_reviewed", {"revision": article.version})
+        writer.add_entry(article.thread, "article_reviewed", {"revision": article.version})
         _reviewed(article)
         _look(article, Review.Verdict.APPROVED, "", by, now)
     return article

@@ -63,7 +63,7 @@ def plan(
             place=place, place_path=place.path, kind=kind, name=title, needs=" ".join(dict.fromkeys(needs)),
             arrows=dump(found), computed_at=now, network=known.version, made_by=by.ref, **spot._asdict(),
         )  # fmt: skip
-        acts.say("sign_planned", sign=str(row.uuid), name=title, kind=kind)
+        acts.add_entry("sign_planned", sign=str(row.uuid), name=title, kind=kind)
         idempotency.settle(key, str(row.uuid))
     return row
 
@@ -93,7 +93,7 @@ def put_up(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
         row.state, row.installed_on = SignState.STANDING, local_day(now)
         row.arrows, row.computed_at, row.network = dump(found), now, known.version
         row.save()
-        acts.say("sign_renewed" if again else "sign_put_up", sign=str(row.uuid), name=row.name, kind=row.kind)
+        acts.add_entry("sign_renewed" if again else "sign_put_up", sign=str(row.uuid), name=row.name, kind=row.kind)
     return row
 
 
@@ -104,4 +104,4 @@ def take_down(*, sign: Sign, by: Viewer, now: datetime) -> None:
         if row.state != SignState.GONE:
             row.state = SignState.GONE
             row.save(update_fields=["state"])
-            acts.say("sign_taken_down", sign=str(row.uuid), name=row.name, kind=row.kind)
+            acts.add_entry("sign_taken_down", sign=str(row.uuid), name=row.name, kind=row.kind)

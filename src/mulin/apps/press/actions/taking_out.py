@@ -98,7 +98,7 @@ def _recall(issue: Issue, now: datetime) -> None:
         for output in issue.outputs.select_related("file"):
             output.delete()
             attachments.drop(output.file, by=SYSTEM, now=now)
-        acts.say("issue_recalled", name=issue.name, issue=issue.number)
+        acts.add_entry("issue_recalled", name=issue.name, issue=issue.number)
     if pages <= AT_ONCE:
         with suppress(BadSheet, NoFont):  # the job tries again and reports the cause
             reprint(uuid=issue.uuid, pages=pages, now=now)
@@ -119,7 +119,7 @@ def reprint(*, uuid: UUID, pages: int, now: datetime) -> None:
         if not issue.outputs.exists() and unchanged.update(content=issue.content):
             keep_pictures(issue, pictures)
             files = keep_files(issue, acts.thread, made, now)
-            acts.say("issue_reprinted", name=issue.name, issue=issue.number, files=files)
+            acts.add_entry("issue_reprinted", name=issue.name, issue=issue.number, files=files)
 
 
 def _run(work: Work) -> None:

@@ -59,10 +59,10 @@ def take(uuid: UUID, by: Viewer, verb: str = WRITE) -> Article:
 def move(writer: Writer, article: Article, verb: str, payload: dict[str, Any], *fields: str) -> None:
     """Write a register entry for an article and update the state of the article and its thread."""
     article.state = course.step(article.state, verb)
-    writer.entry(article.thread, verb, payload)
+    writer.add_entry(article.thread, verb, payload)
     article.save(update_fields=["state", *fields])
     public = article.state == State.PUBLISHED
-    writer.face(article.thread, state=article.state, public=public, title=article.title)
+    writer.update_thread(article.thread, state=article.state, public=public, title=article.title)
 
 
 def _put(article: Article, said: Wording) -> None:
@@ -101,7 +101,7 @@ def begin(*, said: Wording, place: Place, by: Viewer, now: datetime, key: str = 
         if earlier is not None:
             return Article.objects.select_related("thread", "place").get(uuid=earlier)
         codes = place.path.strip("/").split("/")
-        article.thread = writer.open(
+        article.thread = writer.open_thread(
             kind=THREAD,
             place_code=codes[1] if len(codes) > 1 else codes[0],
             place_path=place.path,
@@ -111,7 +111,7 @@ def begin(*, said: Wording, place: Place, by: Viewer, now: datetime, key: str = 
         )
         article.save()
         _revise(article, by, now)
-        writer.entry(article.thread, "article_begun", {"kind": article.kind})
+        writer.add_entry(article.thread, "article_begun", {"kind": article.kind})
         idempotency.settle(key, str(article.uuid))
     return article
 
@@ -143,7 +143,7 @@ def save(*, uuid: UUID, said: Wording, based_on: int, by: Viewer, now: datetime)
         if _changed(article, said, based_on):
             article.save(update_fields=WORDS)
             _revise(article, by, now)
-            writer.face(article.thread, title=article.title)
+            writer.update_thread(article.thread, title=article.title)
     return article
 
 

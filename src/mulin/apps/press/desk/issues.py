@@ -122,9 +122,9 @@ def begin(request: Request) -> HttpResponse:
 
     def lay_out(form: BeginForm) -> str:
         said = form.cleaned_data
-        issue = actions.begin(place=said["place"], shape=form.shape(), by=viewer, now=now, key=said["key"])
+        issue = actions.begin(place=said["place"], shape=form.to_issue_settings(), by=viewer, now=now, key=said["key"])
         # Creating an issue only collects its pieces; this call queues the first layout.
-        actions.reshape(uuid=issue.uuid, shape=form.shape(), by=viewer, now=now, site=_site(request))
+        actions.reshape(uuid=issue.uuid, shape=form.to_issue_settings(), by=viewer, now=now, site=_site(request))
         return reverse("press:issue_desk", args=[issue.uuid])
 
     action = Action(
@@ -195,7 +195,7 @@ def _build_actions(request: Request, row: Issue) -> dict[str, Action]:
     )
 
     def reshape(seed: int, form: ShapeForm) -> None:
-        actions.reshape(shape=form.shape(seed), site=_site(request), **how)
+        actions.reshape(shape=form.to_issue_settings(seed), site=_site(request), **how)
 
     return {
         "print": Action(

@@ -165,7 +165,7 @@ def _build_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
 
     form = partial(
         PublishedCardForm if publishes and not shown else CardForm,
-        initial=CardForm.written(row.card, row.revision),
+        initial=CardForm.build_initial_data(row.card, row.revision),
         copied=bool(row.copied),
     )
     note = _("这条工作法已经公开，修改随即可见。") if shown else _("草稿不公开。请写到别人照着就能做。")

@@ -68,7 +68,7 @@ def cut(request: Request, number: str, photo: int) -> HttpResponse:
             photo=one,
             alt=data["alt"],
             credit=data["credit"],
-            focus=form.focus(one),
+            focus=form.get_crop_focus(one),
             by=request.viewer,
             now=timezone.now(),
         )

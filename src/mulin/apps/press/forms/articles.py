@@ -201,7 +201,7 @@ class CutForm(AboutForm):
 
     spot = forms.ChoiceField(label=_("裁剪时保留的位置"), choices=list(SPOTS.items()), required=False)
 
-    def focus(self, photo: Photo) -> tuple[int, int]:
+    def get_crop_focus(self, photo: Photo) -> tuple[int, int]:
         """Return the crop focus in percent from the left and from the top.
 
         Activating the photo by keyboard sends 0, 0, which counts as no click.

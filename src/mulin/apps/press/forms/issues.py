@@ -33,7 +33,7 @@ class ShapeForm(forms.Form):
     )
     leaflet = forms.BooleanField(label=_("有许可也不用，这一期印成宣传资料"), required=False)
 
-    def shape(self, seed: int = 0) -> Shape:
+    def to_issue_settings(self, seed: int = 0) -> Shape:
         """Return the cleaned data as issue settings with the given layout seed."""
         return Shape(
             seed=seed, **{name: self.cleaned_data[name] for name in ("name", "motto", "day", "pages", "leaflet")}

@@ -62,7 +62,7 @@ class CardForm(forms.Form):
             del self.fields["why"]
 
     @staticmethod
-    def written(card: Card, revision: int) -> dict[str, Any]:
+    def build_initial_data(card: Card, revision: int) -> dict[str, Any]:
         """Return the form's initial data for a method's card."""
         return {**card.plain(), "steps": "\n".join(card.steps), "based_on": revision}
 

@@ -47,7 +47,7 @@ def _nearest(known: Ground, pace: str) -> tuple[reach.Reach, dict[str, list[int]
         places = {code: known.places.take(np.array(those, np.int64)) for code, those in numbers.items()}
         return reach.nearest(reach.costs(known.net, walker), places, FAR_MIN * 60), numbers
 
-    return known.once(("sign", pace), made)
+    return known.memoize(("sign", pace), made)
 
 
 def _turn(known: Ground, route: reach.Route, heading: int) -> int | None:
@@ -100,7 +100,7 @@ def wrong_ones(rows: QuerySet[Sign], now: datetime) -> list[Wrong]:
     if known is None:
         return []
     old = rows.filter(state=SignState.STANDING).exclude(network=known.version).order_by("place_path", "pk")
-    found: dict[uuid.UUID, tuple[str, tuple[Arrow, ...]]] = known.once("signs", dict)
+    found: dict[uuid.UUID, tuple[str, tuple[Arrow, ...]]] = known.memoize("signs", dict)
     wrongs = []
     for sign in old:
         asked = f"{sign.heading} {sign.needs}"

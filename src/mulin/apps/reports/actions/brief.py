@@ -69,7 +69,7 @@ def make(*, asking: Asking, place: Place, by: Viewer, now: datetime, key: str = 
         if earlier is not None:
             return Brief.objects.select_related("thread", "place").get(thread__number=earlier)
         codes = place.path.strip("/").split("/")
-        thread = writer.open(
+        thread = writer.open_thread(
             kind=KIND,
             place_code=codes[1] if len(codes) > 1 else codes[0],
             place_path=place.path,
@@ -87,7 +87,7 @@ def make(*, asking: Asking, place: Place, by: Viewer, now: datetime, key: str = 
             made_by=by.ref,
             made_at=now,
         )
-        writer.entry(thread, "brief_made", {})
+        writer.add_entry(thread, "brief_made", {})
         idempotency.settle(key, thread.number)
     return brief
 
@@ -101,7 +101,7 @@ def reword(*, number: str, asking: Asking, version: int, by: Viewer, now: dateti
             raise Changed(_("同事刚修改过这份建议。请先看现在的内容，再保存一次。"))
         brief.title, brief.asked, brief.ask, brief.version = asking.title, asking.asked, asking.ask, version + 1
         brief.save(update_fields=["title", "asked", "ask", "version"])
-        writer.face(brief.thread, title=asking.title)
+        writer.update_thread(brief.thread, title=asking.title)
     return brief
 
 
@@ -140,12 +140,12 @@ def publish(*, number: str, by: Viewer, now: datetime) -> Brief:
         )
         brief.state, brief.published_at = Brief.State.PUBLISHED, now
         brief.save(update_fields=["head", "figures", "state", "published_at"])
-        writer.entry(
+        writer.add_entry(
             brief.thread,
             "brief_published",
             {"asked": brief.asked, "content": brief.digest, "head": brief.head, "matters": numbers},
         )
-        writer.face(brief.thread, state=Brief.State.PUBLISHED, public=True)
+        writer.update_thread(brief.thread, state=Brief.State.PUBLISHED, public=True)
     return brief
 
 
@@ -160,6 +160,6 @@ def answer(*, number: str, text: str, on: date, by: Viewer, now: datetime) -> Br
             raise Refusal(_("答复日期不能早于公布日期，也不能晚于今天。"))
         brief.answer, brief.answered_on, brief.state = text, on, Brief.State.ANSWERED
         brief.save(update_fields=["answer", "answered_on", "state"])
-        writer.entry(brief.thread, "brief_answered", {"asked": brief.asked, "on": str(on), "text": text})
-        writer.face(brief.thread, state=Brief.State.ANSWERED)
+        writer.add_entry(brief.thread, "brief_answered", {"asked": brief.asked, "on": str(on), "text": text})
+        writer.update_thread(brief.thread, state=Brief.State.ANSWERED)
     return brief

@@ -75,7 +75,7 @@ def gather(work: Work) -> None:
         Topic.objects.all().delete()
         for rank, group in enumerate(groups, 1):
             _keep(rank, group, [voices[at] for at in group.members], called, now)
-        work.tell(topics=len(groups), voices=len(voices))
+        work.report_counters(topics=len(groups), voices=len(voices))
 
 
 def _keep(rank: int, group: Group, voices: Sequence[Voice], called: dict[str, str], now: datetime) -> None:

@@ -68,7 +68,7 @@ def _build_filters(request: Request, figure: Figure) -> list[Filter]:
 def _build_pin_filters(request: Request, rows: QuerySet[Any]) -> list[Filter]:
     """Return the building and overdue filters; a requested building stays valid even without open matters."""
     wanted = Q(pk__in=rows.order_by().values("place")) | Q(path__in=request.GET.getlist("building"))
-    houses = Place.objects.filter(wanted, request.viewer.scope(COMMUNITY, "path"), kind=Kind.BUILDING)
+    houses = Place.objects.filter(wanted, request.viewer.build_scope_filter(COMMUNITY, "path"), kind=Kind.BUILDING)
     named = [(one.path, f"{one.parent} {one}") for one in houses.select_related("parent").order_by("path")]
     late = [("late", STATE_NAMES["late"])]
     return [
@@ -86,7 +86,7 @@ def list_figure_rows(request: Request, what: str) -> HttpResponse:
         raise Http404
     figure = build_figures(local_day(timezone.now()))[what]
     kind = ROW_KINDS[figure.rows.model]
-    rows = figure.rows.filter(viewer.scope(COMMUNITY, figure.path))
+    rows = figure.rows.filter(viewer.build_scope_filter(COMMUNITY, figure.path))
     query = request.GET.copy()
     # The tabs keep the filters but start again from the first page.
     query.pop("page", None)

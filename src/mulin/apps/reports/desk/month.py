@@ -69,7 +69,7 @@ def _compared(lines: list[Line], month: Month) -> SafeString:
     """Render a section's table rows: each figure beside last month's and last year's."""
     months = (month, *month.compared)
     rows = [
-        (line.named, [(n, line.link(when)) for n, when in zip((line.n, *line.compared), months, strict=True)])
+        (line.named, [(n, line.build_rows_url(when)) for n, when in zip((line.n, *line.compared), months, strict=True)])
         for line in lines
     ]
     return table_rows(summary.month_heads(), rows)
@@ -142,7 +142,7 @@ def month(request: Request, text: str) -> HttpResponse:
         "sees_street": viewer.can(COMMUNITY, prefixes(place.path)[0]),
         "ten": summary.ten_lines(found, place.title),
         "pictures": [
-            (picture.title, bars((bar.label, bar.n, bar.line.link(bar.month)) for bar in picture.bars))
+            (picture.title, bars((bar.label, bar.n, bar.line.build_rows_url(bar.month)) for bar in picture.bars))
             for picture in summary.pictures(found)
         ],
         "sections": [(part, _compared(part.lines, one)) for part in found.sections],

@@ -71,7 +71,7 @@ def _count_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, 
     if not grids:
         return []
     running = Matter.objects.filter(match_state("running", now), place_path__below=path)
-    counts = Counter(map(GridMap().value, running.values_list("place_path", flat=True)))
+    counts = Counter(map(GridMap().get_filter_value, running.values_list("place_path", flat=True)))
     return [
         (name, counts[uuid], reverse("voice:desk", query={"state": "running", "grid": uuid}))
         for uuid, name in label_grids(grids)
@@ -111,9 +111,12 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
             (
                 name,
                 [
-                    Number(running, one.running, panels.links.to_building(one.path)),
+                    Number(running, one.running, panels.links.build_building_url(one.path)),
                     Number(
-                        late, one.late, panels.links.to_building(one.path, late=True), style="late" * bool(one.late)
+                        late,
+                        one.late,
+                        panels.links.build_building_url(one.path, late=True),
+                        style="late" * bool(one.late),
                     ),
                 ],
             )
@@ -123,14 +126,14 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "group_head": head,
         "heads": panels.heads,
         "groups": [
-            panels.build_group(group, name)
+            panels.build_group_row(group, name)
             if home
-            else panels.build_group(
+            else panels.build_group_row(
                 group, short(str(name)), f"{community}?{urlencode({'place': group, 'span': str(span)})}"
             )
             for group, name in _list_groups(found, places, home)
         ],
-        "total": panels.build_group(TOTAL, total),
+        "total": panels.build_group_row(TOTAL, total),
         "late_units": panels.build_late_units(),
         "pending": panels.build_pending(),
         "channels": panels.build_channels(),

@@ -47,7 +47,9 @@ def _link_matter(matter: Matter, note: str = "") -> Cell:
 
 def _link_meeting(title: str, meeting: Meeting, note: str = "") -> Cell:
     number = meeting.thread.number
-    return Cell(retold(title, NAMES.title), href=reverse("deliberation:meeting", args=[number]), note=note or number)
+    return Cell(
+        retold(title, NAMES.translate_name), href=reverse("deliberation:meeting", args=[number]), note=note or number
+    )
 
 
 def _build_number_column(lookup: str) -> Column:

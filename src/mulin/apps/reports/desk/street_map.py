@@ -41,7 +41,7 @@ def street_map(request: Request) -> HttpResponse:
         Shown(
             place.path,
             place.title,
-            found.of("opened", place=place.path, key=category),
+            found.get_count("opened", place=place.path, key=category),
             f"{rows}?{urlencode({'place': place.path, 'key': category})}",
             place.shape,
         )

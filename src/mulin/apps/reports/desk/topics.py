@@ -68,7 +68,7 @@ def one(request: Request, name: uuid.UUID) -> HttpResponse:
     viewer = request.viewer
     topic = gate.get(Topic.objects.all(), viewer, "read", uuid=name)
     rows = gate.visible(Voice.objects.filter(topics=topic, words__shredded_at=None), viewer, "list")
-    rows = rows.filter(viewer.scope("voice.read")).select_related("thread", "words", "place")
+    rows = rows.filter(viewer.build_scope_filter("voice.read")).select_related("thread", "words", "place")
     listing = Listing(
         title=topic.words or NO_WORDS,
         subtitle=" · ".join(filter(None, (topic.where, _("%(n)s 人反映") % {"n": topic.people}))),

@@ -34,7 +34,7 @@ class Kind(NamedTuple):
     by: str | Callable[[Month], Combinable]
     order: str
 
-    def key(self, month: Month) -> Combinable:
+    def build_breakdown_key(self, month: Month) -> Combinable:
         """Return the expression that the figure is broken down by, as of the end of the month."""
         return F(self.by) if isinstance(self.by, str) else self.by(month)
 
@@ -146,7 +146,7 @@ def rows(what: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
     kind = KINDS[what]
     found = _in(kind, month, now)
     if key and kind.by:
-        found = found.annotate(key=kind.key(month)).filter(key=key)
+        found = found.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
     found = found.model._default_manager.filter(pk__in=found.values("pk"))  # noqa: SLF001 - each once
     ordered: QuerySet[Any] = found.order_by(kind.order if what == "late" else f"-{kind.order}", "-pk")
     return ordered
@@ -164,11 +164,11 @@ class Figures:
             for by in {"", key}:
                 self.found[what, path, by] += n
 
-    def of(self, what: str, *, place: str = "", key: str = "") -> int:
+    def get_count(self, what: str, *, place: str = "", key: str = "") -> int:
         """Return one figure, in total or for a community or breakdown key."""
         return self.found[what, place, key]
 
-    def keys(self, what: str) -> list[str]:
+    def list_breakdown_keys(self, what: str) -> list[str]:
         """Return a figure's breakdown keys, largest count first."""
         total = [(by, n) for (name, path, by), n in self.found.items() if name == what and by and not path]
         return [key for key, _n in sorted(total, key=lambda one: (-one[1], one[0]))]
@@ -193,7 +193,7 @@ def count(months: Sequence[Month], wanted: Iterable[str], now: datetime) -> list
                 "of_month": Value(month.number),
                 "figure": text(what),
                 "home": community(kind.path),
-                "key": kind.key(month) if kind.by else text(""),
+                "key": kind.build_breakdown_key(month) if kind.by else text(""),
             }
             found = _in(kind, month, now).order_by().annotate(**named).values_list(*named)
             parts.append(found.annotate(n=Count("pk", distinct=what == "about")))

@@ -98,7 +98,7 @@ class Line:
         """Return the figure's label, prefixed by its breakdown (channel or category) if it has one."""
         return f"{PARTED[self.parted]} · {self.label}" if self.parted else self.label
 
-    def link(self, month: Month) -> str:
+    def build_rows_url(self, month: Month) -> str:
         """Return the URL of the rows that this figure counts in a month."""
         return f"{_rows_of(month.text)}{self.what}/?{self.narrow}"
 
@@ -143,7 +143,7 @@ class Report:
         """Return whether the month has ended, in which case the report shows nothing of today's state."""
         return self.month.end <= self.made_at
 
-    def whole(self, what: str) -> Line:
+    def get_total_line(self, what: str) -> Line:
         """Return a figure's total line, without breakdown."""
         return next(line for one in self.sections for line in one.lines if line.what == what and not line.parted)
 
@@ -161,7 +161,7 @@ def name(what: str, month: Month, now: datetime) -> str:
 
 
 def _line(counted: list[Figures], label: str, what: str, place: str, *, key: str = "", by: str = "") -> Line:
-    n = [found.of(what, place=place, key=key) for found in counted]
+    n = [found.get_count(what, place=place, key=key) for found in counted]
     # A month without any record gives None, not zero: nothing is known about it.
     compared = tuple(one if found.found.total() else None for one, found in zip(n[1:], counted[1:], strict=True))
     return Line(label, n[0], what, place, key, by, compared)
@@ -173,7 +173,7 @@ def _lines(counted: list[Figures], month: Month, now: datetime) -> dict[str, lis
 
     def keys(what: str) -> list[str]:
         """Return a figure's breakdown keys, including those that occur only in the compared months."""
-        return [*dict.fromkeys(key for found in counted for key in found.keys(what))]
+        return [*dict.fromkeys(key for found in counted for key in found.list_breakdown_keys(what))]
 
     def parted(what: str, by: str, names: dict[str, str]) -> list[Line]:
         return [_line(counted, names.get(key, key), what, month.place, key=key, by=by) for key in keys(what)]
@@ -235,7 +235,7 @@ def _count(asked: Month, now: datetime) -> tuple[list[Figures], list[Three], lis
     return (
         counted,
         rates.several(narrows, now=now, least=rates.least_on(local_day(now))),
-        list(decided[:DECIDED])[::-1] if counted[0].of("decided") else [],
+        list(decided[:DECIDED])[::-1] if counted[0].get_count("decided") else [],
     )
 
 

@@ -35,7 +35,7 @@ class Period:
     months: tuple[Month, ...]
 
     @classmethod
-    def up_to(cls, now: datetime, count: int) -> Period:
+    def ending_now(cls, now: datetime, count: int) -> Period:
         """Return the period of `count` months that ends with the current month."""
         return cls(tuple(Month(number) for number in reversed(months(int(f"{local_day(now):%Y%m}"), count))))
 
@@ -91,7 +91,7 @@ class Overview:
             else:
                 self.counts[name, key] += n
 
-    def list_months(self, name: str, group: str = TOTAL) -> list[int]:
+    def list_monthly_counts(self, name: str, group: str = TOTAL) -> list[int]:
         """Return a figure's value for each of the last twelve months."""
         return [self.monthly[name, group, month.number] for month in self.year.months]
 
@@ -123,12 +123,12 @@ class _Counting:
         self.viewer, self.place, self.now = viewer, place, now
         today = local_day(now)
         self.figures = build_figures(today)
-        self.found = Overview(Period.up_to(now, TREND_MONTHS), Period.up_to(now, span), rates.least_on(today))
+        self.found = Overview(Period.ending_now(now, TREND_MONTHS), Period.ending_now(now, span), rates.least_on(today))
 
     def scope(self, path: str = "place_path") -> Q:
-        return Q(**{f"{path}__below": self.place}) if self.place else self.viewer.scope(OFFICE, path)
+        return Q(**{f"{path}__below": self.place}) if self.place else self.viewer.build_scope_filter(OFFICE, path)
 
-    def select(self, figure: Figure) -> QuerySet[Any]:
+    def select_grouped_rows(self, figure: Figure) -> QuerySet[Any]:
         group = F(figure.category) if self.place else community(figure.path)
         rows: QuerySet[Any] = figure.rows.filter(self.scope(figure.path)).order_by().annotate(group=group)
         return rows
@@ -136,7 +136,7 @@ class _Counting:
     def count_by_month(self, name: str, moment: str) -> None:
         year = self.found.year.months
         whens = (When(Q(**{f"{moment}__gte": one.start}), then=one.number) for one in reversed(year))
-        rows = self.select(self.figures[name]).filter(
+        rows = self.select_grouped_rows(self.figures[name]).filter(
             **{f"{moment}__gte": year[0].start, f"{moment}__lt": year[-1].end}
         )
         monthly = rows.annotate(month=Case(*whens, output_field=IntegerField())).values_list("group", "month")
@@ -146,22 +146,22 @@ class _Counting:
     def count_rounds(self) -> None:
         judged = self.figures["judged"]
         ended = judged._replace(rows=judged.rows | self.figures["unjudged"].rows)
-        rows = self.select(ended).filter(end_month__in=[month.number for month in self.found.year.months])
+        rows = self.select_grouped_rows(ended).filter(end_month__in=[month.number for month in self.found.year.months])
         for group, month, result, n in rows.values_list("group", "end_month", "result").annotate(n=Count("pk")):
             self.found.add("unjudged" if result == Result.UNJUDGED else "judged", group, n, month)
             self.found.add("solved", group, n if result == Result.SOLVED else 0, month)
 
-    def count_due(self) -> None:
+    def count_due_commitments(self) -> None:
         period = self.found.period
-        rows = self.select(self.figures["due"]).filter(due_on__range=(period.first_day, period.last_day))
+        rows = self.select_grouped_rows(self.figures["due"]).filter(due_on__range=(period.first_day, period.last_day))
         for group, due, kept in rows.values_list("group").annotate(n=Count("pk"), kept=Count("pk", filter=ON_TIME)):
             self.found.add("due", group, due)
             self.found.add("on-time", group, kept)
 
-    def count_running(self) -> None:
+    def count_open_matters(self) -> None:
         live = Matter.objects.filter(phase__in=[*LIVE])
         states = {name: Count("pk", filter=in_state(name, self.now, week_end(self.now))) for name in STATES}
-        rows = self.select(self.figures["opened"]._replace(rows=live))
+        rows = self.select_grouped_rows(self.figures["opened"]._replace(rows=live))
         for group, *counts in rows.values_list("group").annotate(**states):
             for name, n in zip(STATES, counts, strict=True):
                 self.found.add(name, group, n)
@@ -193,8 +193,8 @@ class _Counting:
         self.count_by_month("opened", "opened_at")
         self.count_by_month("delivered", "delivered_at")
         self.count_rounds()
-        self.count_due()
-        self.count_running()
+        self.count_due_commitments()
+        self.count_open_matters()
         self.count_buildings()
         self.count_requests()
         return self.found

@@ -106,5 +106,5 @@ def move(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box,
             box.station, box.target, box.sent_at = station, None, None
         box.save()
         serve_all(box.copies.values_list("item", flat=True), now)
-        acts.say("box_sent" if leaves else "box_arrived", count=count, **facts)
+        acts.add_entry("box_sent" if leaves else "box_arrived", count=count, **facts)
     return box, count

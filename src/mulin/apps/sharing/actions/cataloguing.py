@@ -44,14 +44,14 @@ class Facts:
     about: str = ""
     facility: Facility | None = None
 
-    def key(self, station: Station) -> str:
+    def compute_key(self, station: Station) -> str:
         """Return the key that identifies the item; the title counts too, as the volumes of a set share an ISBN."""
         edition = self.isbn or name_key(f"{self.author}|{self.publisher}|{self.year}")
         # A book is one item across all stations; any other item belongs to its own station.
         which = edition if self.kind == Kind.BOOK else station.number
         return hashlib.sha256(f"{self.kind}|{name_key(self.title, 200)}|{which}".encode()).hexdigest()[:32]
 
-    def columns(self, key: str) -> dict[str, object]:
+    def build_field_values(self, key: str) -> dict[str, object]:
         """Return the details as field values for an `Item` row."""
         return {**vars(self), "key": key, "shelf": shelf_key(self.call_number)}
 
@@ -78,7 +78,7 @@ def add_many(
     stations = {line.station for line in lines}
     for station in stations:
         need_keeper(by, station, now)
-    keys = [line.facts.key(line.station) for line in lines]
+    keys = [line.facts.compute_key(line.station) for line in lines]
     with transaction.atomic():
         wanted = Counter(line.station for line in lines if not line.barcode)
         labels = {one: iter(new_labels(one, wanted[one])) for one in sorted(stations, key=lambda one: one.pk)}
@@ -88,7 +88,9 @@ def add_many(
         new = []
         for key, line in zip(keys, lines, strict=True):
             if key not in items:
-                items[key] = Item(station=line.station, place_path=line.station.place_path, **line.facts.columns(key))
+                items[key] = Item(
+                    station=line.station, place_path=line.station.place_path, **line.facts.build_field_values(key)
+                )
                 new.append(items[key])
         Item.objects.bulk_create(new, BATCH)
         search.index_many(ITEM, map(text_of, new))
@@ -135,7 +137,7 @@ def add(
             return Copy.objects.get(uuid=earlier)
         if facts.facility:
             need(facts.facility.place_path.startswith(station.place_path), _("只能登记本社区的场地。"))
-            listed = Item.objects.filter(Q(facility=facts.facility) | Q(key=facts.key(station)))
+            listed = Item.objects.filter(Q(facility=facts.facility) | Q(key=facts.compute_key(station)))
             need(count == 1 and not listed.exists(), _("一处场地只登记一次。"))
         copy = add_many(lines=[Line(facts, station, barcode)] * count, by=by, now=now)[1][0]
         if picture:
@@ -150,7 +152,7 @@ def _picture(item: Item, photo: bytes, by: Viewer, now: datetime) -> None:
         item.picture = attachments.keep(acts.thread, photo, role="item", audience=Attachment.PUBLIC, now=now)
         need(item.picture.width, _("照片请用 JPG、PNG 或 WebP 格式。"))
         item.save(update_fields=["picture"])
-        acts.say("thing_photographed", name=item.station.facility.name, file=item.picture.sha256)
+        acts.add_entry("thing_photographed", name=item.station.facility.name, file=item.picture.sha256)
         if before:
             attachments.drop(before, by=by, now=now)
 
@@ -161,7 +163,7 @@ def change(*, item: Item, facts: Facts, by: Viewer, now: datetime, picture: byte
         raise Http404
     with acting(item.place_path, by=by, now=now):
         item = lock(item.pk)
-        Item.objects.filter(pk=item.pk).update(**facts.columns(facts.key(item.station)))
+        Item.objects.filter(pk=item.pk).update(**facts.build_field_values(facts.compute_key(item.station)))
         search.refresh(ITEM, [item.pk])
         if picture:
             _picture(item, picture, by, now)

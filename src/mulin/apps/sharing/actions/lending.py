@@ -150,7 +150,7 @@ def _promised(item: Item, person: Person, live: list[Loan], now: datetime) -> Lo
     if not agreed:
         return None
     tomorrow = local_day(now) + DAY
-    soon = max(end_of(tomorrow), midnight(OpenDays().find_next(item.station.facility, tomorrow) or tomorrow))
+    soon = max(end_of(tomorrow), midnight(OpenDays().find_next_open_day(item.station.facility, tomorrow) or tomorrow))
     return min((one for one in agreed if span(one)[0] < soon and now < span(one)[1]), key=span, default=None)
 
 
@@ -185,7 +185,7 @@ def _fit_due(item: Item, station: Station, others: list[Loan], last: date, now: 
         return None
     due = compute_due(station, min(free, last), now)
     if due > free + DAY:  # it may come back on the day on which the next one fetches it
-        due = OpenDays().find_last(station.facility, local_day(now), free) or free
+        due = OpenDays().find_last_open_day(station.facility, local_day(now), free) or free
     return due, min(due, free)
 
 
@@ -197,7 +197,7 @@ def _against(copy: Copy, person: Person, rule: Terms, live: list[Loan], *, promi
     elsewhere = _("%(station)s有读者在等这本书，请送回去。") % {"station": wanted.station} if wanted else ""
     reasons = (
         elsewhere if wanted and wanted.person_id != person.pk else "",
-        "" if promised else rule.too_many(has),
+        "" if promised else rule.describe_quantity_objection(has),
         _("登记上%(name)s已经不在这里住了。") % {"name": person.name} if person.left_on else "",
         _("这一本是给排在前面的读者留的。") if held else "",
         _("登记着坏了，还没有修好。") if copy.state == Copy.State.BROKEN else "",
@@ -210,7 +210,7 @@ def _give(
 ) -> Lent:
     item, today = copy.item, local_day(now)
     rule, promised = terms(item, station, today), _promised(item, person, live, now)
-    young = rule.too_young(person.birth_year, today, person.birth_date)
+    young = rule.describe_age_objection(person.birth_year, today, person.birth_date)
     if young and item.kind == Kind.VEHICLE:  # a child might be hurt: a keeper's word is not enough
         return Lent(against=[young], firm=True)
     if item.kind == Kind.ROOM and promised is None:
@@ -219,7 +219,7 @@ def _give(
     waited = next(iter(_hers(item, person, live)), None) if item.is_book else promised
     loan = waited or new_loan(item, person, station, now)
     others = [one for one in live if one.item_id == item.pk and one is not loan]
-    last = last_day_before(span(promised)[1]) if promised else rule.last_day(today)
+    last = last_day_before(span(promised)[1]) if promised else rule.compute_last_day(today)
     due = compute_due(station, last, now)
     if item.kind in (Kind.TOOL, Kind.VEHICLE):
         if not (fitted := _fit_due(item, station, others, last, now)):
@@ -244,7 +244,7 @@ def _renew(loan: Loan, now: datetime, *, anyway: bool) -> list[str]:
     """Restart a loan's period from today, or return the objections; a second renewal that day does nothing."""
     item, today = loan.item, local_day(now)
     rule = terms(item, loan.station, today)
-    last = rule.last_day(today)
+    last = rule.compute_last_day(today)
     due = compute_due(loan.station, last, now)
     if due <= loan.due_on or item.kind == Kind.ROOM or (loan.out_at and local_day(loan.out_at) == today):
         return []
@@ -307,7 +307,7 @@ def look_over(
         changes: dict[str, object] = {"look_back": tidy(look)} if tidy(look) else {}
         if photo and loan.photo_id is None:
             changes["photo"] = file = attachments.keep(acts.thread, photo, role="damage", now=now)
-            acts.say("thing_photographed", name=loan.station.facility.name, file=file.sha256)
+            acts.add_entry("thing_photographed", name=loan.station.facility.name, file=file.sha256)
         if broken:
             Copy.objects.filter(pk=loan.copy.pk, state=Copy.State.KEPT).update(state=Copy.State.BROKEN)
         if loan.state == State.OUT:

@@ -110,7 +110,7 @@ def forget(loans: Sequence[Loan]) -> None:
 def _find_step(loan: Loan, today: date, open_days: OpenDays) -> int:
     if loan.due_on < today:
         return Reminder.AGAIN if loan.due_on + AGAIN < today else Reminder.AFTER
-    first = open_days.calendar.before(loan.due_on, 1)  # so that there is a working day on which to ring
+    first = open_days.calendar.subtract_working_days(loan.due_on, 1)  # so that there is a working day on which to ring
     if loan.item.is_book:
         first = min(first, loan.due_on - BOOK_NOTICE)
     return Reminder.BEFORE if first <= today and loan.out_at and loan.out_at < midnight(today) else Reminder.NONE
@@ -150,7 +150,10 @@ def _list_misplaced(today: date, open_days: OpenDays) -> list[Loan]:
     places = {one.pk: one.facility for one in Station.objects.select_related("facility")}
     shut = BY_THE_DAY & Q(fetch_on=None)
     for station, one in {(station, one) for station, *both in days for one in both if one}:
-        if not open_days.includes(places[station], one) and (open_days.find_next(places[station], one) or one) >= today:
+        if (
+            not open_days.is_open_on(places[station], one)
+            and (open_days.find_next_open_day(places[station], one) or one) >= today
+        ):
             shut |= Q(Q(due_on=one) | Q(fetch_on=one), station=station)
     rows = rows.filter(shut).exclude(station__facility__ends_on__lt=today)
     return list(rows.select_related(*JOINS).order_by("item", "due_on", "pk"))
@@ -160,9 +163,9 @@ def _find_open_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date 
     facility, fetch_on = loan.station.facility, loan.fetch_on
     if loan.state != State.OUT and not loan.item.is_book:
         first = local_day(span(loan)[0])
-        if fetch_on is None or not open_days.includes(facility, fetch_on):
-            fetch_on = open_days.find_last(facility, today, first) or fetch_on or first
-    return fetch_on, open_days.find_next(facility, loan.due_on) or loan.due_on
+        if fetch_on is None or not open_days.is_open_on(facility, fetch_on):
+            fetch_on = open_days.find_last_open_day(facility, today, first) or fetch_on or first
+    return fetch_on, open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
 
 
 def list_moved_days(now: datetime) -> Iterator[calendar.MovedDay]:
@@ -189,7 +192,7 @@ def move_to_open_days(now: datetime, open_days: OpenDays) -> None:
         _announce([loan for loan in moved if loan.state == State.OUT], now)
         requests = defaultdict(list)
         for loan in moved:
-            can_fetch = loan.fetch_on is None or open_days.includes(loan.station.facility, loan.fetch_on)
+            can_fetch = loan.fetch_on is None or open_days.is_open_on(loan.station.facility, loan.fetch_on)
             if loan.state == State.READY and can_fetch:  # otherwise it is a setback
                 requests[loan.series].append(loan)
         personal.tell([note for rows in requests.values() for note in _word_kept(rows)], now=now)

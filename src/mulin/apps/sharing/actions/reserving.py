@@ -45,7 +45,7 @@ class Wish:
     ends: time | None = None
     weeks: int = 1
 
-    def spans(self, now: datetime) -> list[tuple[datetime, datetime]]:
+    def list_spans(self, now: datetime) -> list[tuple[datetime, datetime]]:
         """Validate the requested period and return its start and end in each week."""
         today = local_day(now)
         need(self.first >= today, _("这一天已经过了，请核对日子。"))
@@ -80,11 +80,13 @@ def _fit_to_open_days(loan: Loan, open_days: OpenDays, today: date, *, at_counte
     if loan.item.kind == Kind.ROOM:
         return
     facility, first = loan.station.facility, local_day(span(loan)[0])
-    loan.fetch_on = open_days.find_last(facility, today, first) or (today if at_counter and first == today else None)
+    loan.fetch_on = open_days.find_last_open_day(facility, today, first) or (
+        today if at_counter and first == today else None
+    )
     if loan.fetch_on is None:
-        facts = {"station": loan.station, "day": short_day(open_days.find_next(facility, first) or first)}
+        facts = {"station": loan.station, "day": short_day(open_days.find_next_open_day(facility, first) or first)}
         raise Refusal(_("%(station)s那以前不开门，最早%(day)s才能来拿。请改个日子。") % facts)
-    loan.due_on = open_days.find_next(facility, loan.due_on) or loan.due_on
+    loan.due_on = open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
 
 
 def reserve(
@@ -105,7 +107,7 @@ def reserve(
     """
     station, today = item.station, local_day(now)
     need_may_ask(person, station, by, now)
-    keeper, spans = keeps(by, station, now), wish.spans(now)
+    keeper, spans = keeps(by, station, now), wish.list_spans(now)
     need(
         group is None or keeper or by.can(VERB, group.place_path) or runs(by, group, today),
         _("要在这个组织里任职，才能替它借。"),
@@ -118,13 +120,17 @@ def reserve(
         closes = item.facility.ends_on if item.facility else None
         need(closes is None or spans[-1][1] <= end_of(closes), str(notices.CLOSED))
         rule, live = terms(item, station, today), loans.live(item)
-        young = rule.too_young(person.birth_year, today, person.birth_date)
+        young = rule.describe_age_objection(person.birth_year, today, person.birth_date)
         need(not (young and item.kind == Kind.VEHICLE), young)
         hers = {span(one) for one in live if one.person_id == person.pk}
         spans = [one for one in spans if one not in hers]
         need(spans, _("这个时间已经约过了。"))
         open_ones = Loan.objects.filter(person=person, item__kind=item.kind, state__in=LIVE).values("series").distinct()
-        reasons = (young, rule.too_long((wish.last - wish.first).days + 1), rule.too_many(open_ones.count()))
+        reasons = (
+            young,
+            rule.describe_length_objection((wish.last - wish.first).days + 1),
+            rule.describe_quantity_objection(open_ones.count()),
+        )
         against = " ".join(filter(None, reasons))
         need(not against or (keeper and anyway), against)
         series, rows, open_days = uuid4(), [], OpenDays()

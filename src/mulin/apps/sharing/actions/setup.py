@@ -47,7 +47,7 @@ def open_station(*, facility: Facility, group: Group, by: Viewer, now: datetime)
         if station.group_id != group.pk:
             station.group = group
             station.save(update_fields=["group"] if station.pk else None)
-            acts.say("station_kept", name=facility.name, group=group.name)
+            acts.add_entry("station_kept", name=facility.name, group=group.name)
     return station
 
 
@@ -96,4 +96,4 @@ def set_rule(
                 set_by=by.ref,
                 **figures,
             )
-            acts.say("lending_ruled", kind=rule.kind, starts_on=starts_on.isoformat(), **figures)
+            acts.add_entry("lending_ruled", kind=rule.kind, starts_on=starts_on.isoformat(), **figures)

@@ -73,5 +73,5 @@ def finish(*, station: Station, by: Viewer, now: datetime, write_off: bool = Fal
         stocktake.ended_at = now
         stocktake.save()
         stocktake.sightings.all().delete()
-        acts.say("stock_taken", name=station.facility.name, seen=stocktake.seen, missing=stocktake.missing)
+        acts.add_entry("stock_taken", name=station.facility.name, seen=stocktake.seen, missing=stocktake.missing)
     return stocktake

@@ -92,9 +92,9 @@ def ask(*, item: Item, person: Person, station: Station, by: Viewer, now: dateti
         loan = next((one for one in hers if one.item_id == item.pk), None)
         if loan is None:
             rule = terms(item, station, local_day(now))
-            against = rule.too_young(person.birth_year, local_day(now), person.birth_date)
+            against = rule.describe_age_objection(person.birth_year, local_day(now), person.birth_date)
             if not against and not keeps(by, station, now):
-                against = rule.too_many(sum(one.state in WAITING for one in hers))
+                against = rule.describe_quantity_objection(sum(one.state in WAITING for one in hers))
             need(not against, against)
             loan = new_loan(item, person, station, now)
         need(loan.state != State.OUT, _("这本书已经借着了。"))

@@ -173,7 +173,7 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
 
     def build_copy_form(data: Any = None, files: Any = None) -> CopyForm:
         form = CopyForm(data, files, initial={"copy": request.GET.get("copy")})
-        form.offer("copy", hers)
+        form.set_queryset("copy", hers)
         return form
 
     def change_item(form: ItemForm) -> None:

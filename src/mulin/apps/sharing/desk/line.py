@@ -67,24 +67,24 @@ class Counter:
     against: list[str] = field(default_factory=list)
     look_at: Loan | None = None
 
-    def scan(self, text: str) -> None:
+    def handle_scan(self, text: str) -> None:
         """Handle one scanned text, which may be a copy, a box, or a reader's card or name."""
         found = scanning.copies(text, self.station)
         if len(found) > 1:
             self.choices = found
         elif found:
-            self.thing(found[0])
+            self.lend_or_return(found[0])
         elif box := scanning.box(text):
-            self.box(box)
+            self.handle_box_scan(box)
         else:
             if not text.isdecimal():  # another person stands there: nothing more goes to the last, found or not
                 self.reader = None
             self.reader = scanning.reader(text, self.request.viewer)
 
-    def thing(self, copy: Copy, *, anyway: bool = False) -> None:
+    def lend_or_return(self, copy: Copy, *, anyway: bool = False) -> None:
         """Lend a copy to the current reader, or return it if there is no reader."""
         if self.reader is None:
-            self._back(copy)
+            self._return_copy(copy)
             return
         by, facts = self.request.viewer, {"thing": copy.item, "name": self.reader.name}
         lent = lending.lend(copy=copy, person=self.reader, station=self.station, by=by, now=self.now, anyway=anyway)
@@ -103,7 +103,7 @@ class Counter:
             said = _("借出：%(thing)s，%(name)s，%(day)s以前还。")
             messages.success(self.request, said % (facts | {"day": short_day(lent.loan.due_on)}))
 
-    def _back(self, copy: Copy) -> None:
+    def _return_copy(self, copy: Copy) -> None:
         back = lending.take_back(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
         facts = {"thing": copy.item}
         if back.loan or back.found:
@@ -125,7 +125,7 @@ class Counter:
         if back.loan and copy.item.kind != Kind.BOOK:
             self.look_at = back.loan
 
-    def box(self, box: Box) -> None:
+    def handle_box_scan(self, box: Box) -> None:
         """Send a scanned box off, or receive it."""
         box, count = boxes.move(box=box, station=self.station, by=self.request.viewer, now=self.now)
         messages.success(self.request, box_said(box, count))
@@ -139,7 +139,7 @@ class Counter:
             query["look"] = str(self.look_at.uuid)
         return urlencode(query)
 
-    def press(self, scans: list[str]) -> None:
+    def process_scans(self, scans: list[str]) -> None:
         """Process scans in order until one needs an answer; an empty submission dismisses the reader."""
         sent = self.request.POST
         if chosen := as_uuid(sent.get("copy", "")):
@@ -148,13 +148,13 @@ class Counter:
                 raise Http404
             if self.reader is None and "reader" in self.request.GET:
                 raise Refusal(_("隔得太久了，请再扫一次卡。"))
-            self.thing(copy, anyway="anyway" in sent)
+            self.lend_or_return(copy, anyway="anyway" in sent)
         elif not scans:
             self.reader = None
         for done, text in enumerate(scans, 1):
             rest = _("后面这些还没有办，请再扫一次：%(rest)s") % {"rest": " ".join(scans[done:])[:200]}
             try:
-                self.scan(text)
+                self.handle_scan(text)
             except Refusal as refusal:
                 raise Refusal(f"{refusal} {rest}" if scans[done:] else str(refusal)) from refusal
             if self.choices:
@@ -186,7 +186,7 @@ def line(request: Request) -> HttpResponse:
         sent = ScanForm(request.POST, request.FILES)
         try:
             if sent.is_valid():
-                counter.press(sent.cleaned_data["scans"])
+                counter.process_scans(sent.cleaned_data["scans"])
         except Refusal as refusal:
             wrong.append(str(refusal))
         wrong += [str(error) for errors in sent.errors.values() for error in errors]

@@ -109,7 +109,7 @@ def _list_history(loan: Loan) -> list[TimelineItem]:
 def _build_hand_form(loan: Loan, *sent: Any) -> HandForm:
     form = HandForm(*sent)
     free = Copy.objects.filter(item=loan.item, station=loan.station, state=Copy.State.KEPT).select_related("item")
-    form.offer("copy", free.filter(pk=loan.copy_id) if loan.copy_id else free.filter(~scanning.is_out))
+    form.set_queryset("copy", free.filter(pk=loan.copy_id) if loan.copy_id else free.filter(~scanning.is_out))
     return form
 
 

@@ -63,7 +63,7 @@ def box_list(request: Request, uuid: UUID) -> HttpResponse:
 
     def build_form(*sent: Any) -> BoxForm:
         form = BoxForm(*sent)
-        form.offer("target", stations.serving(local_day(now)).exclude(pk=station.pk))
+        form.set_queryset("target", stations.serving(local_day(now)).exclude(pk=station.pk))
         return form
 
     new = Action(
@@ -129,8 +129,8 @@ def box(request: Request, uuid: UUID) -> HttpResponse:
 
     def build_target_form(*sent: Any) -> BoxForm:
         form = BoxForm(*sent)
-        form.offer("target", stations.serving(local_day(now)))
-        form.offer("fill", None)
+        form.set_queryset("target", stations.serving(local_day(now)))
+        form.set_queryset("fill", None)
         return form
 
     def move(_form: object) -> str:

@@ -45,9 +45,9 @@ def open_station(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
 
     def build_form(*sent: Any) -> StationForm:
-        form, near = StationForm(*sent), viewer.scope(stations.VERB) | Q(place__parent=None)
-        form.offer("facility", stations.possible(viewer, local_day(now)))
-        form.offer("group", Group.objects.filter(near, ended_on=None).order_by("-place_path", "name"))
+        form, near = StationForm(*sent), viewer.build_scope_filter(stations.VERB) | Q(place__parent=None)
+        form.set_queryset("facility", stations.possible(viewer, local_day(now)))
+        form.set_queryset("group", Group.objects.filter(near, ended_on=None).order_by("-place_path", "name"))
         return form
 
     action = Action(
@@ -71,7 +71,7 @@ def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Actio
     def build_form(data: Any = None, files: Any = None) -> RuleForm:
         form = RuleForm(data, files, initial={"starts_on": local_day(now)})
         if not viewer.can_somewhere("rules.set"):
-            form.offer("everywhere", None)
+            form.set_queryset("everywhere", None)
         return form
 
     def set_rule(form: RuleForm) -> None:

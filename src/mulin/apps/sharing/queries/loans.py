@@ -114,4 +114,4 @@ def booked(rooms: Collection[int], first: datetime, last: datetime) -> list[Book
 
 def borrowers(span: Span) -> QuerySet[Loan, int | None]:
     """Return the ids of the people who borrowed in a period, as far as the loans are not yet anonymised."""
-    return Loan.objects.filter(**span.during("out_at")).values_list("person", flat=True)
+    return Loan.objects.filter(**span.build_range_lookups("out_at")).values_list("person", flat=True)

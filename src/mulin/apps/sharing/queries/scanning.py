@@ -101,7 +101,7 @@ def reader(text: str, viewer: Viewer) -> Person:
     with_door = name_key(name) != name_key(text)
     if not with_door or len(found) > 1:
         known = gate.visible(Person.objects.filter(pk__in=[one.pk for one in found]), viewer, "search")
-        found = list(known.filter(viewer.scope("people.read"))) or (found if with_door else [])
+        found = list(known.filter(viewer.build_scope_filter("people.read"))) or (found if with_door else [])
     if len(found) > 1 and with_door:
         raise Refusal(_("“%(text)s”不止一位。请把小区或者村的名字也写上。") % said)
     if len(found) != 1:

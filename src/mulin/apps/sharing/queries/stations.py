@@ -34,7 +34,11 @@ def serving(today: date) -> QuerySet[Station]:
 
 def kept_by(viewer: Viewer, today: date) -> QuerySet[Station]:
     """Return the stations that the viewer keeps, as an office holder of their group or a worker of the place."""
-    return every().filter(viewer.scope(VERB) | Q(group__in=run_by(viewer, today))).annotate(kept_by=Value(viewer.ref))
+    return (
+        every()
+        .filter(viewer.build_scope_filter(VERB) | Q(group__in=run_by(viewer, today)))
+        .annotate(kept_by=Value(viewer.ref))
+    )
 
 
 def kept(viewer: Viewer, uuid: UUID, now: datetime) -> Station:
@@ -60,15 +64,17 @@ def need_keeper(by: Viewer, station: Station, now: datetime) -> None:
 
 def possible(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the facilities at which a worker could open a lending station."""
-    rows = Facility.objects.filter(viewer.scope(VERB), on(today), need__in=(LIBRARY, "service", "activity"))
+    rows = Facility.objects.filter(
+        viewer.build_scope_filter(VERB), on(today), need__in=(LIBRARY, "service", "activity")
+    )
     return rows.order_by("place_path", "name")
 
 
 def is_open(station: Station, now: datetime) -> bool | None:
     """Return whether a station is open at a moment, or None if its hours are unknown."""
     hours, local = hours_of(station.facility.hours), now.astimezone(ZONE)
-    holiday = local.weekday() < SATURDAY and not calendar().works(local.date())
-    return hours.open_at(local, holiday=holiday) if hours else None
+    holiday = local.weekday() < SATURDAY and not calendar().is_working_day(local.date())
+    return hours.is_open_at(local, holiday=holiday) if hours else None
 
 
 def phone(station: Station) -> str:

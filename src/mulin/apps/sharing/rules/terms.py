@@ -28,26 +28,26 @@ class Terms:
     least_age: int
     why: str
 
-    def too_young(self, birth_year: int | None, today: date, birth_date: date | None = None) -> str:
+    def describe_age_objection(self, birth_year: int | None, today: date, birth_date: date | None = None) -> str:
         """Return why a borrower is too young, or an empty string; an unknown birthday counts as past."""
         before_birthday = birth_date is not None and (today.month, today.day) < (birth_date.month, birth_date.day)
         if birth_year is None or today.year - birth_year - before_birthday >= self.least_age:
             return ""
         return _("要满 %(age)s 岁才能借（%(why)s）。请家里的大人来借。") % {"age": self.least_age, "why": self.why}
 
-    def too_many(self, has: int) -> str:
+    def describe_quantity_objection(self, has: int) -> str:
         """Return why a borrower with `has` items cannot have another, or an empty string."""
         if not self.most:
             return _("这个只能在这里用，不外借（%(why)s）。") % {"why": self.why}
         facts = {"has": has, "most": self.most, "why": self.why}
         return _("同一类已经有 %(has)s 件，一次最多 %(most)s 件（%(why)s）。") % facts if has >= self.most else ""
 
-    def too_long(self, days: int) -> str:
+    def describe_length_objection(self, days: int) -> str:
         """Return why a loan of this many days is too long, or an empty string."""
         facts = {"days": self.days, "why": self.why}
         return _("一次最多借 %(days)s 天（%(why)s）。") % facts if days > self.days else ""
 
-    def last_day(self, today: date) -> date:
+    def compute_last_day(self, today: date) -> date:
         """Return the last day of a loan that starts today, counting today as its first."""
         return today + timedelta(days=self.days - 1)
 

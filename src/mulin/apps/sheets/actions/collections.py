@@ -40,7 +40,7 @@ def _check_joinable(fill: Fill, opened: OpenForm, plan: Plan) -> None:
     if opened.setup.mode == Mode.COUNTS:
         counter = counting.Counter(opened)
         numbered = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
-        areas = [{area.key for area in counting.list_areas(counter.read_slot(slot))} for slot in numbered]
+        areas = [{area.key for area in counting.list_areas(counter.parse_slot_measure(slot))} for slot in numbered]
         said = _("各社区的网格不一样，印好网格名称的表不能合并。请把网格名称留空，由各社区填。")
         need(all("community" in keys for keys in areas), said)
 
@@ -215,7 +215,7 @@ def join_answers(
     top = Place.objects.get(path=collection.place_path)
     opened = OpenForm(data, read_file(data, setup, by), setup, top, collection.day, by, now)
     joined, households = Plan(), 0
-    joined.blanks = Speller(opened, joined).read_blanks()
+    joined.blanks = Speller(opened, joined).get_blank_values()
     for fill in fills:
         if setup.mode == Mode.COUNTS:
             _add_figures(joined, fill.figures)

@@ -66,7 +66,7 @@ class FillPage:
         """Return whether any guessed code or layout still needs a worker's confirmation."""
         return bool(self.plan.new_codes or self.opened.doubts)
 
-    def save_who(self, form: WhoForm) -> None:
+    def save_selection(self, form: WhoForm) -> None:
         """Store the selection of residents, the reference date and the place."""
         self.change(setup=form.build_setup(), day=form.cleaned_data["day"], place=form.cleaned_data.get("place"))
 
@@ -91,12 +91,12 @@ class FillPage:
         stale = dict.fromkeys(self.opened.answers, "") if moved else {}
         self.change(setup=setup, answers=stale)
 
-    def save_rows(self, form: RowsForm) -> str:
+    def save_row_answers(self, form: RowsForm) -> str:
         """Store the worker's answers about rows; return the URL of the next batch, if any."""
         self.change(setup=self.setup, answers=form.answers)
         return f"{self.request.path}?do=rows&start={form.next_start}" if form.next_start else ""
 
-    def download(self, form: HandOverForm) -> HttpResponse:
+    def download_filled_form(self, form: HandOverForm) -> HttpResponse:
         """Fill in the form, log the handover and return the file."""
         download, plan = fills.hand_over(
             fill=self.fill,
@@ -114,7 +114,7 @@ class FillPage:
         sent = collections.send_form(fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now, **given)
         return reverse("sheets:collection", args=[sent.uuid])
 
-    def submit(self, _form: HandOverForm) -> None:
+    def submit_to_office(self, _form: HandOverForm) -> None:
         """Submit the fill to the office as the community's answer."""
         collections.submit_answer(fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now)
 
@@ -126,7 +126,7 @@ class FillPage:
         actions = {
             "who": Action(
                 _("选人和日期") if listing else _("范围和日期"),
-                self.save_who,
+                self.save_selection,
                 partial(WhoForm, opened=opened, fixed_place=collected),
                 button=_("保存"),
                 note=_("什么条件都不选，就是全部居民。") if listing and not opened.has_rows else "",
@@ -156,7 +156,7 @@ class FillPage:
         if opened.has_rows:
             actions["rows"] = Action(
                 _("逐行核对"),
-                self.save_rows,
+                self.save_row_answers,
                 partial(
                     RowsForm,
                     opened=opened,
@@ -184,7 +184,7 @@ class FillPage:
         one_press = not self.find_next_step()
         actions["download"] = Action(
             _("换个单位或用途下载") if one_press else _("下载填好的表"),
-            self.download,
+            self.download_filled_form,
             partial(HandOverForm, initial=initial, names_people=self.names_people, asks=self.asks),
             offered=ready,
             success="",
@@ -199,7 +199,7 @@ class FillPage:
         if self.fill.collection_id is not None:
             actions["submit"] = Action(
                 _("报送街道"),
-                self.submit,
+                self.submit_to_office,
                 partial(HandOverForm, names_people=False, asks=self.asks),
                 offered=ready,
                 success=_("已报送。"),

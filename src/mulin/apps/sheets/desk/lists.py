@@ -81,7 +81,11 @@ def build_upload(request: Request, person: Person | None = None) -> Action:
 
 
 def _select_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
-    mine = Fill.objects.filter(viewer.scope(VERB), form=OuterRef("pk")).values("form").annotate(at=Max("done_at"))
+    mine = (
+        Fill.objects.filter(viewer.build_scope_filter(VERB), form=OuterRef("pk"))
+        .values("form")
+        .annotate(at=Max("done_at"))
+    )
     rows = RememberedForm.objects.defer("blank").annotate(size=Length("blank"), filled_at=Subquery(mine.values("at")))
     return gate.visible(rows.order_by("-saved_at", "-pk"), viewer, "list")
 

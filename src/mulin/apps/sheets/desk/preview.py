@@ -90,7 +90,7 @@ class Preview:
         """Return the reason why the filled file cannot be produced, or an empty string."""
         return self._written[1]
 
-    def log_looks(self) -> None:
+    def log_previewed_people(self) -> None:
         """Log access to the data of the people whose values the preview shows."""
         opened = self.opened
         seen = [line.item for line in (*self.shown, *(one.line for one in self.differences))]
@@ -113,13 +113,15 @@ class Preview:
             return Cell(str(figure.count.number), href=figure.count.url)
         theirs = next((row for row in layout.rows if row.number == line.row), None) if layout and line.row else None
         if column and theirs and theirs.values.get(column.number) is not None:
-            return Cell(self.speller.hide(slot, show_value(slot, theirs.values[column.number])), style="soft")
+            return Cell(
+                self.speller.mask_for_preview(slot, show_value(slot, theirs.values[column.number])), style="soft"
+            )
         totals = {row.number: row.open for row in layout.total_rows} if layout else {}
         if column and (column.formula or (line.row in totals and not totals[line.row])):
             return Cell(_("公式"), style="soft")
         if self.opened.setup.get(slot).source == SERIAL or (column and column.serial and column.locked):
             return Cell(str(number))
-        text = self.speller.hide(slot, show_value(slot, line.cells.get(slot.key)))
+        text = self.speller.mask_for_preview(slot, show_value(slot, line.cells.get(slot.key)))
         names = self.opened.setup.get(slot).fact in {"name", self.opened.source and self.opened.source.key}
         return Cell(text, href=line.item.url if names and text else "")
 
@@ -147,7 +149,7 @@ class Preview:
     def blanks(self) -> list[tuple[str, object]]:
         """Return the label and value of each blank outside the table that gets filled."""
         filled = ((self.slots[key], value) for key, value in self.plan.blanks.items() if value is not None)
-        return [(slot.label, self.speller.hide(slot, show_value(slot, value))) for slot, value in filled]
+        return [(slot.label, self.speller.mask_for_preview(slot, show_value(slot, value))) for slot, value in filled]
 
     @property
     def missing(self) -> list[dict[str, Any]]:
@@ -197,7 +199,7 @@ class Preview:
     @property
     def shown_differences(self) -> list[tuple[Line, str, object, object]]:
         """Return (row, column, sheet's value, roll's value) for pre-filled cells that differ from the roll."""
-        hide = self.speller.hide
+        hide = self.speller.mask_for_preview
         return [
             (
                 one.line,
@@ -248,7 +250,7 @@ class Preview:
             yield said % {"columns": _("、").join(withheld)}
         if opened.setup.wall and opened.has_rows:
             yield _("表里原有的内容不会改动，也不会隐去。张贴前请自己检查。")
-        numbers = opened.find_slot(FACT + "id_number") or any(
+        numbers = opened.find_column_by_source(FACT + "id_number") or any(
             one.fact == "id_number" for one in opened.setup.slots.values()
         )
         if numbers and list_unreadable().filter(person__place_path__startswith=opened.place.path).exists():

@@ -110,12 +110,12 @@ class WhoForm(forms.Form):
         wanted |= {"wall"} if setup.mode not in {Mode.COUNTS, Mode.ONE} else set()
         wanted |= {"replace_rows"} if opened.came_filled else set()
         if setup.mode not in {Mode.SOURCE, Mode.ONE}:
-            wanted |= self._offer_conditions()
+            wanted |= self._set_up_condition_fields()
         self.fields = {name: field for name, field in self.fields.items() if name in wanted}
         if not fixed_place and setup.mode != Mode.ONE:
             _add_place_field(self, opened.viewer)
 
-    def _offer_conditions(self) -> set[str]:
+    def _set_up_condition_fields(self) -> set[str]:
         opened, nothing = self.opened, [("", _("不限"))]
         flags = {key: fact.label for key, fact in opened.catalogue.items() if fact.type == Type.YES_NO}
         here = [one for one in grids.list_grids(opened.viewer) if one.place_path.startswith(opened.place.path)]
@@ -129,7 +129,9 @@ class WhoForm(forms.Form):
         for name, offered in choices.items():
             self.fields[name].choices = offered  # type: ignore[attr-defined]
         self.others = [
-            one for one in Selection.from_query(opened.setup.query or "").conditions if not self._show(one, choices)
+            one
+            for one in Selection.from_query(opened.setup.query or "").conditions
+            if not self._prefill_condition(one, choices)
         ]
         with attempt():
             words = Selection(tuple(self.others)).run(opened.viewer, opened.now).describe()
@@ -137,7 +139,7 @@ class WhoForm(forms.Form):
         extra = ["keep"] if self.others and self.initial.get("keep") else []
         return {"age_from", "age_to", "any_mark", *extra, *(name for name, offered in choices.items() if offered)}
 
-    def _show(self, condition: Condition, choices: dict[str, Sequence[tuple[str, Any]]]) -> bool:
+    def _prefill_condition(self, condition: Condition, choices: dict[str, Sequence[tuple[str, Any]]]) -> bool:
         """Set initial field values from a condition; return False if the fields cannot express it."""
         key, (value, *more) = condition.key, condition.values
         marks = [f"mark.{code}" for code in condition.values] if key == "mark" else [key] if value == "yes" else []

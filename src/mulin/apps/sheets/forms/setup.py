@@ -122,10 +122,10 @@ class ColumnsForm(forms.Form):
                 if source != EMPTY and not (source == before.source and not before.fact):
                     self.add_error(name, _("这一列要统一填写的话，左边请选“统一填写”。"))
                 source = TYPED
-            text = self._check_text(name, slot, text) if source == TYPED else ""
+            text = self._validate_fixed_text(name, slot, text) if source == TYPED else ""
             self.assignments[slot.key] = Assignment(source, text, before.codes if source == before.source else {})
 
-    def _check_text(self, name: str, slot: Slot, text: str) -> str:
+    def _validate_fixed_text(self, name: str, slot: Slot, text: str) -> str:
         if has_identity_number(text):
             self.add_error(name, _("身份证号不能统一填写，请登记到居民档案里。"))
         elif text and slot.choices and text not in slot.choices:
@@ -158,9 +158,9 @@ class CodesForm(forms.Form):
             field = (
                 forms.ChoiceField(choices=choices, **given) if slot.choices else forms.CharField(max_length=40, **given)
             )
-            self.fields[self._name(key, word)] = field
+            self.fields[self._build_field_name(key, word)] = field
 
-    def _name(self, key: str, word: str) -> str:
+    def _build_field_name(self, key: str, word: str) -> str:
         """Return a field name based on the value, as the roll may gain values between display and submission."""
         return f"code_{[slot.key for slot in self.opened.slots].index(key)}_{word.encode().hex()[:80]}"
 
@@ -168,7 +168,7 @@ class CodesForm(forms.Form):
         """Return the setup with the confirmed codes."""
         slots = dict(self.opened.setup.slots)
         for key, word in self.words:
-            if (name := self._name(key, word)) in self.data:
+            if (name := self._build_field_name(key, word)) in self.data:
                 slots[key] = replace(slots[key], codes={**slots[key].codes, word: self.cleaned_data[name]})
         return replace(self.opened.setup, slots=slots)
 

@@ -76,9 +76,9 @@ class Counter:
     @cached_property
     def residents(self) -> dict[int, tuple[str, str, object]]:
         """Return the community, grid and household of each resident at the place on the reference date."""
-        rows, known = self.opened.select().run(self.opened.viewer, self.opened.now).people, grids.GridMap()
+        rows, known = self.opened.select_residents().run(self.opened.viewer, self.opened.now).people, grids.GridMap()
         return {
-            pk: (community_path(path), known.value(path), build_household_key(household, place, kind))
+            pk: (community_path(path), known.get_filter_value(path), build_household_key(household, place, kind))
             for pk, path, household, place, kind in rows.values_list(
                 "pk", "place_path", "household", "place", "place__kind"
             )
@@ -92,7 +92,7 @@ class Counter:
         )
         return {community_path(path) for path in paths.order_by().distinct()}
 
-    def _read_area(self, text: str, within: str) -> Condition | None:
+    def _parse_area_label(self, text: str, within: str) -> Condition | None:
         names = {one.name: one.path for one in self.communities}
         if name := find_choice(Word(text), list(names)):
             return Condition("community", (names[name],))
@@ -106,7 +106,7 @@ class Counter:
         ]
         return Condition("grid", (str(found[0].uuid),)) if len(found) == 1 else None
 
-    def read_slot(self, slot: Slot) -> Measure | None:
+    def parse_slot_measure(self, slot: Slot) -> Measure | None:
         """Return the residents that a row or column counts; None if it stays empty or is not understood."""
         source = self.opened.setup.get(slot).source
         if source.startswith(COUNT):
@@ -121,34 +121,36 @@ class Counter:
         if re.search("年龄|老年人|老人|高龄", "".join((self.opened.form.title, *heads))):
             heads = [*heads[:-1], labels.add_years(heads[-1])]
         for head in (*heads, *labels.list_asides(slot.printed, slot.heads)):
-            if area := self._read_area(head, within):
+            if area := self._parse_area_label(head, within):
                 part: Measure | None = Measure((area,))
                 within = area.values[0] if area.key == "community" else within
             else:
                 part = Measure() if labels.TOTAL.fullmatch(head) else labels.read_label(head, self.vocabulary)
             if part is None:
                 return None
-            measure = measure.join(part)
-        return measure.join(Measure((), _UNITS[unit]))
+            measure = measure.combine_with(part)
+        return measure.combine_with(Measure((), _UNITS[unit]))
 
-    def read_axis(self, slots: Sequence[Slot]) -> list[Measure | None]:
+    def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
         """Parse all row or all column labels. One total among areas is their sum; several totals are unknown."""
-        measures = labels.separate_bands([self.read_slot(slot) for slot in slots])
+        measures = labels.separate_bands([self.parse_slot_measure(slot) for slot in slots])
         areas = [found[-1] for measure in measures if (found := list_areas(measure))]
         if not areas and not any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots):
             return _read_totals(slots, measures)
         totals = [one for one in measures if one == Measure()]
-        own = tuple(dict.fromkeys(value for area in areas for value in area.values if self.is_here(area.key, value)))
+        own = tuple(
+            dict.fromkeys(value for area in areas for value in area.values if self.is_within_place(area.key, value))
+        )
         known = len(totals) == 1 and len({area.key for area in areas}) == 1 and own
         total = Measure((Condition(areas[0].key, own),)) if known else None
         return [total if one == Measure() and areas else one for one in measures]
 
-    def is_here(self, key: str, value: str) -> bool:
+    def is_within_place(self, key: str, value: str) -> bool:
         """Return whether a community or grid lies in the place that the form is filled for."""
         path = value if key == "community" else next((g.place_path for g in self.grids if str(g.uuid) == value), "")
         return path.startswith(self.opened.place.path)
 
-    def _load_set(self, condition: Condition) -> tuple[set[int], set[int]] | None:
+    def _load_matching_residents(self, condition: Condition) -> tuple[set[int], set[int]] | None:
         """Return the ids that meet a condition and those with unknown data; None if the viewer may not ask."""
         if condition.key in AREAS:
             index = AREAS.index(condition.key)
@@ -163,35 +165,35 @@ class Counter:
             )
             return met, set(vague)
         with attempt():
-            result = self.opened.select(condition).run(self.opened.viewer, self.opened.now)
+            result = self.opened.select_residents(condition).run(self.opened.viewer, self.opened.now)
             return set(result.people.values_list("pk", flat=True)), set(result.uncounted.values_list("pk", flat=True))
         return None
 
-    def _find_set(self, condition: Condition) -> tuple[set[int], set[int]] | None:
+    def _get_matching_residents(self, condition: Condition) -> tuple[set[int], set[int]] | None:
         if condition not in self._sets:
-            self._sets[condition] = self._load_set(condition)
+            self._sets[condition] = self._load_matching_residents(condition)
         return self._sets[condition]
 
-    def count(self, measure: Measure | None) -> Figure:
+    def count_cell(self, measure: Measure | None) -> Figure:
         """Count one cell; the result is unknown, not 0, if the roll has no residents or no such data there."""
         if measure is None:
             return Figure(why=_("看不出要统计什么，或者档案里没有这一项"))
         areas = list_areas(measure)
-        if any(not self.is_here(area.key, value) for area in areas for value in area.values):
+        if any(not self.is_within_place(area.key, value) for area in areas for value in area.values):
             return Figure(why=_("不在本次填报的范围内"), elsewhere=True)
-        sets = {one: found for one in measure.conditions if (found := self._find_set(one))}
+        sets = {one: found for one in measure.conditions if (found := self._get_matching_residents(one))}
         if len(sets) < len(measure.conditions):
             return Figure(why=_("没有权限，或者这一项已经停用"))
         there = set(self.residents).intersection(*(sets[area][0] for area in areas))
         if not there:
             return Figure(why=_("档案里没有这里的居民"))
-        return self._count_there(measure, there, sets)
+        return self._count_within_area(measure, there, sets)
 
-    def _count_there(
+    def _count_within_area(
         self, measure: Measure, there: set[int], sets: dict[Condition, tuple[set[int], set[int]]]
     ) -> Figure:
         homes = {self.residents[pk][0] for pk in there}
-        neighbours = self._list_neighbours(frozenset(homes))
+        neighbours = self._list_community_residents(frozenset(homes))
         # The fact is recorded for nobody in these communities, so 0 would be a false figure.
         if any(neighbours <= unknown for one, (_met, unknown) in sets.items() if one.key not in AREAS):
             return Figure(why=_("档案里还没有登记这一项"))
@@ -205,14 +207,14 @@ class Counter:
             number, uncounted = len(set(keys) - {None}), uncounted + keys.count(None)
             if keys and not number:
                 return Figure(why=_("档案里还没有登记门牌"))
-        selection = self.opened.select(*measure.conditions)
+        selection = self.opened.select_residents(*measure.conditions)
         return Figure(Count(number, uncounted, selection.url, selection.uncounted_url))
 
-    def _list_neighbours(self, homes: frozenset[str]) -> set[int]:
-        found = self._find_set(Condition("community", tuple(sorted(homes))))
+    def _list_community_residents(self, homes: frozenset[str]) -> set[int]:
+        found = self._get_matching_residents(Condition("community", tuple(sorted(homes))))
         return found[0] if found else set()
 
-    def read_title(self, measures: Sequence[Measure | None]) -> Measure:
+    def get_title_measure(self, measures: Sequence[Measure | None]) -> Measure:
         """Return the title's conditions; a whole-population table drops those that its labels also state."""
         names = [slot.label for slot in self.opened.slots if not slot.blank]
         general = any(map(EVERYBODY.search, names))
@@ -233,16 +235,16 @@ class Counter:
 
     def read_part(self, label: str) -> Measure | None:
         """Return whom the label of a part of a list means."""
-        area = self._read_area(label, self.opened.place.path)
+        area = self._parse_area_label(label, self.opened.place.path)
         return Measure((area,)) if area else labels.read_label(label, self.vocabulary, title=True)
 
     def find_members(self, measure: Measure | None) -> set[int] | None:
         """Return the residents who meet a measure; None if it says nothing, or cannot be asked."""
-        sets = [self._find_set(one) for one in measure.conditions] if measure else []
+        sets = [self._get_matching_residents(one) for one in measure.conditions] if measure else []
         known = [one[0] for one in sets if one]
         return set.intersection(*known) if known and len(known) == len(sets) else None
 
-    def list_units(self, *, by_grid: bool) -> list[tuple[Measure, str, str]]:
+    def list_area_rows(self, *, by_grid: bool) -> list[tuple[Measure, str, str]]:
         """Return a measure, community name and grid name for each area, for a table without row labels."""
         here = {one.path: one.name for one in self.communities if one.path.startswith(self.opened.place.path)}
         if not by_grid:
@@ -250,7 +252,7 @@ class Counter:
         found = (one for one in self.grids if one.place_path in here)
         return [(Measure((Condition("grid", (str(one.uuid),)),)), here[one.place_path], one.name) for one in found]
 
-    def describe(self, measure: Measure | None) -> str:
+    def describe_measure(self, measure: Measure | None) -> str:
         """Describe in words the residents that a label was interpreted as."""
         if measure is None:
             return ""

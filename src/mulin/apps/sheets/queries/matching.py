@@ -82,27 +82,27 @@ class _Roll:
         self.by_number = match_numbers(filter(None, map(_read_number, numbers)), viewer=opened.viewer)
         # Without a name, only the digits that a masked number shows can find anybody.
         nameless = any(is_masked(number) and not name for name, number in zip(names, numbers, strict=True))
-        near = self.people.values() if nameless else {one for name in names for one in self.find_named(name)}
+        near = self.people.values() if nameless else {one for name in names for one in self.list_by_name(name)}
         self.known = facts.load_values(near, ("id_number", "address"), viewer=opened.viewer, now=opened.now, log=False)
 
-    def find_named(self, name: str) -> list[Person]:
+    def list_by_name(self, name: str) -> list[Person]:
         if is_masked(name):
             return [one for key, some in self.by_name.items() if fits_mask(name, key) for one in some]
         return self.by_name.get(name_key(name), [])
 
-    def read(self, person: Person, key: str) -> str:
+    def get_fact_text(self, person: Person, key: str) -> str:
         return str(self.known[person.pk][key] or "")
 
-    def match(self, name: str, written: str, door: str) -> tuple[list[Person], str]:
+    def find_candidates(self, name: str, written: str, door: str) -> tuple[list[Person], str]:
         """Return the residents a row may refer to and the reason for doubt, which is empty for a sure match."""
-        number, named = _read_number(written), self.find_named(name)
+        number, named = _read_number(written), self.list_by_name(name)
         holders = [self.people[pk] for pk in self.by_number.get(number, ()) if pk in self.people]
         if holders:
             sure = len(holders) == 1 and (not name or holders[0] in named)
             return (holders, "") if sure else (list(dict.fromkeys((*holders, *named))), "other-name")
         if is_masked(written):
             pool = named if name else self.people.values()
-            fitting = [one for one in pool if fits_mask(written, self.read(one, "id_number"))]
+            fitting = [one for one in pool if fits_mask(written, self.get_fact_text(one, "id_number"))]
             return fitting or named, "masked"
         if written and not number:
             return named, "invalid"
@@ -113,10 +113,10 @@ class _Roll:
     ) -> tuple[list[Person], str]:
         if masked:
             return named, "masked"
-        possible = [one for one in named if not (has_number and self.read(one, "id_number"))]
+        possible = [one for one in named if not (has_number and self.get_fact_text(one, "id_number"))]
         if not possible:
             return named, "other-number"
-        there = [one for one in possible if door and is_same_door(door, self.read(one, "address"))]
+        there = [one for one in possible if door and is_same_door(door, self.get_fact_text(one, "address"))]
         if len(there) == 1:
             return there, ""
         if len(named) > 1:
@@ -128,14 +128,14 @@ def match_rows(opened: OpenForm) -> list[RowMatch]:
     """Match each row of a sheet to a resident, applying the worker's answers to ambiguous rows."""
     rows = opened.layout.rows if opened.layout else ()
     name, number, door = (
-        opened.find_slot(FACT + "name", FACT + "head_name"),
-        opened.find_slot(FACT + "id_number"),
-        opened.find_slot(FACT + "address"),
+        opened.find_column_by_source(FACT + "name", FACT + "head_name"),
+        opened.find_column_by_source(FACT + "id_number"),
+        opened.find_column_by_source(FACT + "address"),
     )
     names, numbers = [read_text(row, name) for row in rows], [read_text(row, number) for row in rows]
     roll, matches = _Roll(opened, names, numbers), []
     for row, called, written in zip(rows, names, numbers, strict=True):
-        people, reason = roll.match(called, written, read_text(row, door))
+        people, reason = roll.find_candidates(called, written, read_text(row, door))
         match = RowMatch(row, identity_numbers.mask_numbers(called), reason=reason if people else "absent")
         if people and not reason:
             match.person = people[0]

@@ -152,17 +152,21 @@ class OpenForm:
         found = (one for one in row_sources.list_sources(self.viewer) if one.name == self.setup.source)
         return next(found, None) if self.setup.mode == Mode.SOURCE else None
 
-    def select(self, *conditions: Condition) -> Selection:
+    def select_residents(self, *conditions: Condition) -> Selection:
         """Return the selection of the place's residents who meet the conditions on the reference date."""
         home = () if self.place.kind == Kind.STREET else (Condition("community", (self.place.path,)),)
-        return Selection(home, self.day).narrow(*conditions)
+        return Selection(home, self.day).with_conditions(*conditions)
 
     @property
     def selection(self) -> Selection | None:
         """Return the selection of residents that the form lists, or None if none is chosen yet."""
-        return None if self.setup.query is None else self.select(*Selection.from_query(self.setup.query).conditions)
+        return (
+            None
+            if self.setup.query is None
+            else self.select_residents(*Selection.from_query(self.setup.query).conditions)
+        )
 
-    def find_slot(self, *sources: str) -> Slot | None:
+    def find_column_by_source(self, *sources: str) -> Slot | None:
         """Return the first column filled from one of these sources, preferring earlier sources."""
         assigned = self.setup.slots
         columns = [slot for slot in self.slots if slot.column and slot.key in assigned]

@@ -93,7 +93,7 @@ class Speller:
         shared = Counter(fact for _slot, fact in tests)
         self.ticked = {slot.key for slot, fact in tests if shared[fact] > 1 and not slot.choices}
 
-    def read_constant(self, slot: Slot) -> Written:
+    def get_constant_value(self, slot: Slot) -> Written:
         """Return a slot's value that is the same for every row: typed text, today's date or the place name."""
         assignment = self.opened.setup.get(slot)
         if assignment.source == TYPED:
@@ -102,16 +102,16 @@ class Speller:
         constants: dict[str, Written] = {TODAY: local_day(self.opened.now), PLACE: self.opened.place.name}
         return constants.get(assignment.source)
 
-    def read_blanks(self) -> dict[str, Written]:
+    def get_blank_values(self) -> dict[str, Written]:
         """Return the values for the blanks around a table, such as the filing date (填报日期)."""
-        return {slot.key: self.read_constant(slot) for slot in self.opened.slots if slot.blank}
+        return {slot.key: self.get_constant_value(slot) for slot in self.opened.slots if slot.blank}
 
-    def spell(self, item: Item, slot: Slot, *, report: bool = True) -> Written:
+    def format_slot_value(self, item: Item, slot: Slot, *, report: bool = True) -> Written:
         """Return a row subject's value as a slot wants it written; None leaves the cell empty."""
         assignment = self.opened.setup.get(slot)
         reads = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
         if not reads or slot.key in self.withheld:
-            return self.read_constant(slot)
+            return self.get_constant_value(slot)
         value, fact = item.values.get(assignment.source), self.opened.catalogue.get(assignment.fact)
         if self.opened.setup.wall and assignment.fact in (self.private if self.opened.source else HIDDEN_ON_WALLS):
             value = spellings.mask(assignment.fact, value)
@@ -124,18 +124,18 @@ class Speller:
         if assignment.fact == "birth_date" and value and slot.heads and slot.heads[-1] in DAY_PARTS:
             return _pick_part_of_day(value, slot.heads[-1])
         is_yes_no = fact is not None and fact.type == Type.YES_NO and not self.opened.source
-        if self.opened.source and isinstance(value, str) and slot.choices and not self._names_somebody(slot):
+        if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
             value = Word(value)
         title = name_fact(fact).label if fact and is_yes_no else ""
         spelt = spellings.spell(_drop_label(value, slot), slot, assignment, title=title, notes=self.notes)
         if report:
-            self._report(item, slot, value, spelt, is_yes_no=is_yes_no)
+            self._note_code_or_gap(item, slot, value, spelt, is_yes_no=is_yes_no)
         return spelt.value
 
-    def _names_somebody(self, slot: Slot) -> bool:
+    def _is_private_column(self, slot: Slot) -> bool:
         return self.opened.setup.get(slot).fact in self.private
 
-    def _report(self, item: Item, slot: Slot, value: Value, spelt: Spelt, *, is_yes_no: bool) -> None:
+    def _note_code_or_gap(self, item: Item, slot: Slot, value: Value, spelt: Spelt, *, is_yes_no: bool) -> None:
         if spelt.word:
             self.plan.codes[slot.key, spelt.word] = spelt
         elif value is None and is_yes_no:
@@ -143,11 +143,11 @@ class Speller:
         elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional:
             self.plan.missing[slot.key].append(item)
 
-    def spell_line(self, item: Item, slots: Iterable[Slot], part: int = 0) -> Line:
+    def build_planned_row(self, item: Item, slots: Iterable[Slot], part: int = 0) -> Line:
         """Return a subject's row with a formatted value for each slot."""
-        return Line(item, {slot.key: self.spell(item, slot) for slot in slots}, part=part)
+        return Line(item, {slot.key: self.format_slot_value(item, slot) for slot in slots}, part=part)
 
-    def hide(self, slot: Slot, value: object) -> object:
+    def mask_for_preview(self, slot: Slot, value: object) -> object:
         """Mask a value for the web page; identity and phone numbers appear in full only in the file."""
         key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
         hidden = key in (self.private if self.opened.source else HIDDEN_ON_PAGES)

@@ -32,7 +32,7 @@ def build_plan(opened: OpenForm, *, log: bool = False, reported: Sequence[Person
     """
     plan = Plan()
     speller = Speller(opened, plan)
-    plan.blanks = speller.read_blanks()
+    plan.blanks = speller.get_blank_values()
     with attempt() as tried:
         if opened.setup.mode == Mode.ONE:
             _plan_one(speller, log=log)
@@ -64,7 +64,7 @@ def _plan_one(speller: Speller, *, log: bool) -> None:
     if person is None:
         raise Refusal(_("请先选择给哪位居民填。"))
     (item,) = items.load_people(opened, [person], log=log)
-    line = speller.spell_line(item, [slot for slot in opened.slots if slot.writable])
+    line = speller.build_planned_row(item, [slot for slot in opened.slots if slot.writable])
     speller.plan.lines, speller.plan.blanks, speller.plan.who = [line], line.cells, person.name
 
 
@@ -82,7 +82,7 @@ def _plan_list(speller: Speller, reported: Sequence[Person] | None, *, log: bool
     columns = _list_columns(opened)
     found = items.load_items(opened, people, log=log, whole=reported is not None)
     placed = _share_out(opened, plan, found)
-    plan.lines = [speller.spell_line(item, columns, part) for part, item in placed]
+    plan.lines = [speller.build_planned_row(item, columns, part) for part, item in placed]
 
 
 def _share_out(opened: OpenForm, plan: Plan, found: Sequence[Item]) -> list[tuple[int, Item]]:
@@ -115,9 +115,9 @@ def _complete_row(speller: Speller, row: Row, item: Item, *, known: bool) -> Non
             answer = opened.answers.get(f"cell:{row.number}:{number}")
             line.cells[slot.key] = answer if answer in slot.choices else None
         elif number in row.open and known:
-            line.cells[slot.key] = speller.spell(item, slot)
+            line.cells[slot.key] = speller.format_slot_value(item, slot)
         elif known and assignment.fact and (theirs := row.values.get(number)) not in {None, "", speller.nothing}:
-            ours = speller.spell(item, slot, report=False)
+            ours = speller.format_slot_value(item, slot, report=False)
             coded = slot.column.codes.get(str(ours), ours) if slot.column else ours
             same = any(spellings.agrees(theirs, one, assignment.fact) for one in (ours, coded))
             if ours not in (None, speller.nothing) and not same:
@@ -127,9 +127,9 @@ def _complete_row(speller: Speller, row: Row, item: Item, *, known: bool) -> Non
 
 def _plan_their_rows(speller: Speller, *, log: bool) -> None:
     opened, plan = speller.opened, speller.plan
-    named = opened.find_slot(FACT + "name", FACT + "head_name", FACT + "id_number")
+    named = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
     need(named, _("表里已经有内容，但看不出哪一列是姓名或身份证号。请在“调整各列”里指定。"))
-    rows, number = opened.layout.rows if opened.layout else (), opened.find_slot(FACT + "id_number")
+    rows, number = opened.layout.rows if opened.layout else (), opened.find_column_by_source(FACT + "id_number")
     need(
         any(matching.read_text(row, slot) for row in rows for slot in (named, number)),
         _(
@@ -153,9 +153,9 @@ def _plan_source(speller: Speller) -> None:
         need(not (opened.layout and opened.layout.parts), _explain_parts(opened))
         span = {"what": source.title, "first": items.find_first_day(opened), "last": opened.day}
         plan.who = _("%(what)s，%(first)s 至 %(last)s") % span
-        plan.lines = [speller.spell_line(item, _list_columns(opened)) for item in items.load_source_rows(opened)]
+        plan.lines = [speller.build_planned_row(item, _list_columns(opened)) for item in items.load_source_rows(opened)]
         return
-    slot = opened.find_slot(FACT + source.key)
+    slot = opened.find_column_by_source(FACT + source.key)
     need(slot, _("表里已经有内容，但看不出哪一列是编号。请在“调整各列”里指定。"))
     keys = [matching.read_text(row, slot) for row in opened.layout.rows]
     loaded = items.load_source_rows(opened, [key for key in keys if key])
@@ -175,13 +175,15 @@ def _plan_counts(speller: Speller) -> None:
     opened, plan, counter = speller.opened, speller.plan, counting.Counter(speller.opened)
     columns = [one for one in _list_columns(opened) if opened.setup.get(one).source.startswith((AS_LABELLED, COUNT))]
     rows = [slot for slot in opened.slots if slot.row]
-    across, down = counter.read_axis(columns), counter.read_axis(rows)
+    across, down = counter.parse_axis_measures(columns), counter.parse_axis_measures(rows)
     if opened.setup.query is None and counter.leans_on_title(across, down):
         clear = propose_query(opened, opened.form.title, counting=True) is not None
         need(clear, _("从标题看不出这张表统计哪些人。请在“范围和日期”里选好再保存；统计全部居民的，不选条件直接保存。"))
-    title = counter.read_title([*across, *down])
-    plan.who = counter.describe(title)
-    plan.readings = {one.key: counter.describe(read) for one, read in zip(columns + rows, across + down, strict=True)}
+    title = counter.get_title_measure([*across, *down])
+    plan.who = counter.describe_measure(title)
+    plan.readings = {
+        one.key: counter.describe_measure(read) for one, read in zip(columns + rows, across + down, strict=True)
+    }
 
     def count_line(line: Line, measure: Measure | None, label: str, row: Row | None = None) -> Line:
         for slot, other in zip(columns, across, strict=True):
@@ -191,7 +193,7 @@ def _plan_counts(speller: Speller) -> None:
                 continue
             # A cell labelled as the whole population is not narrowed by the title's conditions.
             added = Measure() if counting.EVERYBODY.search(label + slot.label) else title
-            figure = counter.count(counting.join_measures(added, measure, other))
+            figure = counter.count_cell(counting.join_measures(added, measure, other))
             if row is None or number in row.open or opened.setup.replace_rows:
                 line.figures[slot.key], line.cells[slot.key] = figure, figure.count.number if figure.count else None
             elif figure.count and figure.count.number != theirs:
@@ -205,15 +207,20 @@ def _plan_counts(speller: Speller) -> None:
             _add_typed_figures(speller, line, slot, row)
             plan.lines.append(line)
         return
-    by_grid, by_community = opened.find_slot(FACT + "grid"), opened.find_slot(FACT + "community")
+    by_grid, by_community = (
+        opened.find_column_by_source(FACT + "grid"),
+        opened.find_column_by_source(FACT + "community"),
+    )
     units = (
-        counter.list_units(by_grid=bool(by_grid)) if by_grid or by_community else [(Measure(), opened.place.name, "")]
+        counter.list_area_rows(by_grid=bool(by_grid))
+        if by_grid or by_community
+        else [(Measure(), opened.place.name, "")]
     )
     top = street()
     for measure, community, grid in units:
         item = Item(f"{community} {grid}".strip(), "", {FACT + "community": community, FACT + "grid": grid})
         item.values[FACT + "street"] = top.name if top else None
-        plan.lines.append(count_line(speller.spell_line(item, _list_columns(opened)), measure, ""))
+        plan.lines.append(count_line(speller.build_planned_row(item, _list_columns(opened)), measure, ""))
 
 
 def _add_typed_figures(speller: Speller, line: Line, slot: Slot, row: Row) -> None:
@@ -223,7 +230,7 @@ def _add_typed_figures(speller: Speller, line: Line, slot: Slot, row: Row) -> No
     for column in _list_columns(speller.opened):
         number = column.column.number if column.column else 0
         if (number in row.open or column.key in line.figures) and (is_typed or not elsewhere):
-            typed = speller.read_constant(slot if is_typed else column)
+            typed = speller.get_constant_value(slot if is_typed else column)
             if typed is not None and (is_typed or any(one.count for one in line.figures.values())):
                 line.cells[column.key] = typed
                 line.figures.pop(column.key, None)

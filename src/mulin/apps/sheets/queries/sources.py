@@ -46,8 +46,8 @@ def _list_counts(opened: OpenForm) -> Choices:
         query = Selection(measure.conditions).to_query()
         if measure.households:
             query[HOUSEHOLDS] = "1"
-        found.append((sources.COUNT + query.urlencode(), counter.describe(measure)))
-    for unit, community, grid in (*counter.list_units(by_grid=False), *counter.list_units(by_grid=True)):
+        found.append((sources.COUNT + query.urlencode(), counter.describe_measure(measure)))
+    for unit, community, grid in (*counter.list_area_rows(by_grid=False), *counter.list_area_rows(by_grid=True)):
         found.append((sources.COUNT + Selection(unit.conditions).to_query().urlencode(), f"{community} {grid}".strip()))
     saved = ((query, _("我的名单：%(name)s") % {"name": name}) for query, name in list_saved_lists(opened.viewer))
     return list({**dict(found), **{sources.COUNT + query: name for query, name in saved}}.items())

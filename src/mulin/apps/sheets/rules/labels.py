@@ -59,7 +59,7 @@ class Measure:
     conditions: tuple[Condition, ...] = ()
     households: bool | None = None
 
-    def join(self, other: Measure) -> Measure:
+    def combine_with(self, other: Measure) -> Measure:
         """Combine two measures' conditions; `other`, the nearer label, decides whether households are counted."""
         households = self.households if other.households is None else other.households
         return Measure(tuple(dict.fromkeys((*self.conditions, *other.conditions))), households)
@@ -101,12 +101,12 @@ def read_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool =
     while text:
         word = next((one for one in (*vocabulary, *_AGE_WORDS) if text.startswith(one)), "")
         if age := _read_age(text):
-            measure, length = measure.join(Measure((age[0],))), age[1]
+            measure, length = measure.combine_with(Measure((age[0],))), age[1]
         elif word in _AGE_WORDS:
             age_words.append(word)
             length = len(word) + text.startswith("老人数")
         elif word:
-            measure, length = measure.join(Measure((vocabulary[word],))), len(word)
+            measure, length = measure.combine_with(Measure((vocabulary[word],))), len(word)
         elif found := (title and _OF_TITLES.match(text)) or _FILLERS.match(text):
             length = found.end()
         elif found := _HOUSEHOLDS.match(text) or _PEOPLE.match(text):
@@ -116,7 +116,7 @@ def read_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool =
         text = text[length:]
     # A word such as 高龄 implies an age range only when the label states none in figures.
     if age_words and not any(one.key == "age" for one in measure.conditions):
-        measure = measure.join(Measure((Condition.between("age", *_AGE_WORDS[age_words[0]]),)))
+        measure = measure.combine_with(Measure((Condition.between("age", *_AGE_WORDS[age_words[0]]),)))
     keys = [one.key for one in measure.conditions if one.key != "age"]
     either = len(set(keys)) < len(keys) or (len(keys) > 1 and re.search("[/,，／]", label))  # 男女, 低保/残疾
     return None if either else measure

@@ -84,8 +84,8 @@ def extend(*, number: str, closes_on: date, by: Viewer, now: datetime) -> Survey
             raise Refusal(_("一份问卷最多问一年。"))
         survey.closes_on = closes_on
         survey.save(update_fields=["closes_on"])
-        writer.entry(survey.thread, "survey_extended", {"was": str(was), "now": str(closes_on)})
-        writer.face(survey.thread, due=end_of(closes_on))
+        writer.add_entry(survey.thread, "survey_extended", {"was": str(was), "now": str(closes_on)})
+        writer.update_thread(survey.thread, due=end_of(closes_on))
     return survey
 
 
@@ -117,5 +117,5 @@ def correct_wording(*, number: str, question: str, texts: Sequence[str], by: Vie
         store(survey, [corrected if one.key == question else one for one in questions])
         for was, text in changed:
             facts = {"question": question, "was": was, "now": text, "digest": digest(survey.questions)}
-            writer.entry(survey.thread, "survey_corrected", facts)
+            writer.add_entry(survey.thread, "survey_corrected", facts)
     return survey

@@ -93,7 +93,7 @@ def make(*, plan: Plan, by: Viewer, now: datetime, key: str = "") -> Survey:
         if earlier is not None:
             return Survey.objects.select_related("thread", "place").get(thread__number=earlier)
         codes = plan.place.path.strip("/").split("/")
-        thread = writer.open(
+        thread = writer.open_thread(
             kind=KIND,
             place_code=codes[1] if len(codes) > 1 else codes[0],
             place_path=plan.place.path,
@@ -116,7 +116,7 @@ def make(*, plan: Plan, by: Viewer, now: datetime, key: str = "") -> Survey:
             open_door=plan.open_door,
             made_at=now,
         )
-        writer.entry(thread, "survey_made", {})
+        writer.add_entry(thread, "survey_made", {})
         idempotency.settle(key, thread.number)
     return survey
 
@@ -170,8 +170,8 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         survey.state, survey.opened_at = Survey.State.OPEN, now
         survey.save(update_fields=["state", "opened_at"])
         facts = {"questions": len(questions), "digest": digest(survey.questions), "closes": str(survey.closes_on)}
-        writer.entry(survey.thread, "survey_opened", facts)
-        writer.face(survey.thread, state=survey.state, public=True, due=end_of(survey.closes_on))
+        writer.add_entry(survey.thread, "survey_opened", facts)
+        writer.update_thread(survey.thread, state=survey.state, public=True, due=end_of(survey.closes_on))
     return survey
 
 
@@ -181,8 +181,8 @@ def _end(survey: Survey, writer: Writer) -> None:
     survey.state, survey.closed_at = Survey.State.CLOSED, writer.now
     survey.save(update_fields=["state", "closed_at"])
     facts: dict[str, Any] = {"answers": counted.by_door, "asked": counted.asked, "refused": counted.refused}
-    writer.entry(survey.thread, "survey_closed", facts, on_behalf_of="")
-    writer.face(survey.thread, state=survey.state, due=None)
+    writer.add_entry(survey.thread, "survey_closed", facts, on_behalf_of="")
+    writer.update_thread(survey.thread, state=survey.state, due=None)
 
 
 def _untie(survey: Survey) -> None:
@@ -211,8 +211,8 @@ def reopen(*, number: str, by: Viewer, now: datetime) -> Survey:
         need(asking.reopens_until(survey, now) and not untied, _("码已经作废了，不能撤回。"))
         survey.state, survey.closed_at = Survey.State.OPEN, None
         survey.save(update_fields=["state", "closed_at"])
-        writer.entry(survey.thread, "survey_reopened", {})
-        writer.face(survey.thread, state=survey.state, due=end_of(survey.closes_on))
+        writer.add_entry(survey.thread, "survey_reopened", {})
+        writer.update_thread(survey.thread, state=survey.state, due=end_of(survey.closes_on))
     return survey
 
 
@@ -222,8 +222,8 @@ def make_final(*, number: str, by: Viewer, now: datetime) -> None:
         survey = take(number, by)
         need_state(survey, Survey.State.CLOSED)
         if asking.reopens_until(survey, now):
-            writer.entry(survey.thread, asking.FINAL, {})
-            writer.face(survey.thread)
+            writer.add_entry(survey.thread, asking.FINAL, {})
+            writer.update_thread(survey.thread)
         _untie(survey)
 
 
@@ -248,6 +248,6 @@ def publish(*, number: str, by: Viewer, now: datetime) -> Survey:
         survey.results = canon.dumps(results)
         survey.state, survey.published_at = Survey.State.PUBLISHED, now
         survey.save(update_fields=["results", "state", "published_at"])
-        writer.entry(survey.thread, "survey_published", {"n": results["n"], "digest": digest(survey.results)})
-        writer.face(survey.thread, state=survey.state)
+        writer.add_entry(survey.thread, "survey_published", {"n": results["n"], "digest": digest(survey.results)})
+        writer.update_thread(survey.thread, state=survey.state)
     return survey

@@ -51,7 +51,7 @@ def announce(*, number: str, seed: str, total: int, fixed: bool, by: Viewer, now
         survey.frame_last = frames.last()
         survey.save(update_fields=["seed", "seed_on", "sizes", "frame_last"])
         facts = {"seed": survey.seed, "sizes": sizes, "households": sum(counts.values()), "list": _list(frame)}
-        writer.entry(survey.thread, "survey_announced", facts)
+        writer.add_entry(survey.thread, "survey_announced", facts)
     return survey
 
 
@@ -95,7 +95,7 @@ def draw(*, number: str, by: Viewer, now: datetime) -> int:
         survey.frame = canon.dumps({stratum: len(members) for stratum, members in frame.items()})
         survey.save(update_fields=["frame"])
         facts = {"code": code, "day": str(survey.seed_on), "drawn": len(rows), "list": _list(frame)}
-        writer.entry(survey.thread, "survey_drawn", facts)
+        writer.add_entry(survey.thread, "survey_drawn", facts)
     return len(rows)
 
 

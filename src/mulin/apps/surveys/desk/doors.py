@@ -85,7 +85,9 @@ class CopiesForm(PaperForm):
 
 def _list_counters(viewer: Viewer, one: Survey) -> list[Place]:
     """Return the communities in which the worker may hand out a questionnaire."""
-    return list(communities().filter(viewer.scope("voice.record", "path"), path__startswith=one.place_path))
+    return list(
+        communities().filter(viewer.build_scope_filter("voice.record", "path"), path__startswith=one.place_path)
+    )
 
 
 def _print_forms(request: Request, one: Survey, rows: Sequence[Invitation], form: forms.Form) -> HttpResponse:

@@ -36,4 +36,4 @@ def get_survey(request: Request, number: str, purpose: str = "desk") -> Survey:
 
 def link_survey(one: Survey) -> Link:
     """Return the link to a survey's staff page."""
-    return Link(retold(one.title, NAMES.title), reverse("surveys:desk", args=[one.thread.number]))
+    return Link(retold(one.title, NAMES.translate_name), reverse("surveys:desk", args=[one.thread.number]))

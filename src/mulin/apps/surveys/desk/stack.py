@@ -67,7 +67,7 @@ def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
                 kept = answers.answer(
                     number=number,
                     code=data["code"],
-                    filled=form.filled(),
+                    filled=form.to_filled_form(),
                     door=data["door"],
                     by=viewer,
                     now=timezone.now(),
@@ -85,8 +85,8 @@ def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
                 messages.success(request, said, extra_tags=f"draft-survey-stack-{number}")
                 return redirect(request.path)
             if isinstance(tried.refusal, answers.Answered):
-                form.offer_change()
-        form.begin_at_mistake()
+                form.add_replace_checkbox()
+        form.focus_first_error()
     shown = Paginator(rows.prefetch_related("words"), ROWS).get_page(request.GET.get("page"))
     past_last_day = one.state == Survey.State.OPEN and one.closes_on < timezone.localdate()
     context = {"survey": one, "form": form, "page": shown, "past_last_day": past_last_day}

@@ -69,7 +69,7 @@ def stratum_label(stratum: str, names: dict[str, str]) -> str:
 
 def doors(viewer: Viewer, survey: Survey) -> QuerySet[Invitation]:
     """Return the invitations of a survey's sample where the viewer works, those still waiting first."""
-    rows = survey.invitations.exclude(stratum="").filter(viewer.scope("voice.record"))
+    rows = survey.invitations.exclude(stratum="").filter(viewer.build_scope_filter("voice.record"))
     return rows.select_related("household__door").order_by("-outcome", "place_path", "pk")
 
 

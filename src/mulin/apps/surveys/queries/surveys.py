@@ -225,4 +225,8 @@ def voice_of(answer: SurveyAnswer | None) -> str:
 def words(viewer: Viewer, survey: Survey) -> QuerySet[SurveyWords]:
     """Return a survey's free-text answers that the viewer may read."""
     rows = SurveyWords.objects.filter(answer__survey=survey, answer__replaced_at__isnull=True)
-    return rows.filter(viewer.scope("voice.read", "answer__place_path")).select_related("answer").order_by("pk")
+    return (
+        rows.filter(viewer.build_scope_filter("voice.read", "answer__place_path"))
+        .select_related("answer")
+        .order_by("pk")
+    )

@@ -80,7 +80,7 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
     ):
         one = given[str(row.uuid)]
         if row.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
-            row.remember(row.recorder, row.confirmer)
+            row.remember_participants(row.recorder, row.confirmer)
             row.helper_id, row.served_id, row.place_path = known[one.helper], known.get(one.served), one.place_path
             row.began, row.ended = one.began, one.ended
             row.recorder, row.confirmer = bare(one.recorder), bare(one.confirmer)

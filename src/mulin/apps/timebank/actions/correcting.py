@@ -67,7 +67,7 @@ def _reopen(row: Help, by: Viewer, now: datetime) -> None:
         need_impartial(row, by)
     reverse(row, by, now)
     notices.tell(row, notices.CORRECTED, now)
-    row.remember(row.recorder)
+    row.remember_participants(row.recorder)
     row.state, row.recorder, row.confirmer, row.approver, row.why = State.GIVEN, known_as(by), "", "", ""
     row.objection, row.objection_words, row.objected_at, row.answer = "", "", None, ""
 

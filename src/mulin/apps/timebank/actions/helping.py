@@ -156,7 +156,7 @@ def plan(*, said: Plan, place_path: str, by: Viewer, now: datetime, row: Help | 
             notices.outdated(row, now)
         if again:
             notices.called_off(row, now, by=by)
-        row.remember(row.arranger)
+        row.remember_participants(row.arranger)
         row.arranger, row.risky, row.insurance = known_as(by), said.risky, tidy(said.insurance)[:120]
         row.state, row.service = State.PLANNED, said.service
         row.helper, row.served, row.place_path = said.helper, said.served, place_path

@@ -153,7 +153,7 @@ def plan(request: Request) -> HttpResponse:
     if row is not None:
         initial |= {name: getattr(row, name) for name in ("service", "from_card", "risky", "insurance")}
         initial |= {side: person.name for side in ("helper", "served") if (person := getattr(row, side))}
-        initial |= TimesForm.of(row, None).initial
+        initial |= TimesForm.for_help(row, None).initial
 
     def build_form(data: Any = None, files: Any = None) -> PlanForm:
         form = PlanForm(data, files, initial=initial)

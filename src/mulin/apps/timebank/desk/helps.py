@@ -134,7 +134,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         "given": Action(
             _("登记时长"),
             record_times,
-            relabel(partial((LateGivenForm if late else GivenForm).of, row)),
+            relabel(partial((LateGivenForm if late else GivenForm).for_help, row)),
             offered=state == State.PLANNED,
             success="",
             icon="clock",
@@ -239,7 +239,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
         "correct": Action(
             _("更正时间"),
             correct_times,
-            relabel(partial(TimesForm.of, row)),
+            relabel(partial(TimesForm.for_help, row)),
             offered=recorded,
             icon="pencil-line",
             group=group,

@@ -35,7 +35,7 @@ from mulin.core.workbench import Action, BulkAction, Cell, Column, Export, Link,
 
 
 def _teams(viewer: Viewer) -> QuerySet[Group]:
-    rows = Group.objects.filter(viewer.scope(VERB), kind=Kind.TEAM, ended_on=None)
+    rows = Group.objects.filter(viewer.build_scope_filter(VERB), kind=Kind.TEAM, ended_on=None)
     return rows.select_related("place").order_by("place_path", "name", "pk")
 
 

@@ -40,7 +40,7 @@ class TimesForm(forms.Form):
     ends = ClockField(label=_("几点结束"), initial=time(10))
 
     @classmethod
-    def of(cls, row: Help, data: QueryDict | None = None, _files: object = None) -> Self:
+    def for_help(cls, row: Help, data: QueryDict | None = None, _files: object = None) -> Self:
         """Build the form with a help's actual times as initial values, or else its planned times."""
         first, last = row.began or row.planned_from, row.ended or row.planned_until
         if first is None or last is None:

@@ -126,7 +126,7 @@ class Help(models.Model):
         """Return the label of the help's state, or of its open objection."""
         return str(_("被帮的人说不对，正在查") if self.objected_at else self.get_state_display())
 
-    def remember(self, *refs: str) -> None:
+    def remember_participants(self, *refs: str) -> None:
         """Add references that are about to be overwritten to `earlier`, so that those people cannot approve."""
         self.earlier = " ".join(sorted({*self.earlier.split(), *refs} - {""}))
 

@@ -14,7 +14,7 @@ RECORD_DAYS = 10  # working days
 
 def record_by(ended: date) -> date:
     """Return the last day for recording a help that ended on a given day."""
-    return calendar().after(ended, RECORD_DAYS)
+    return calendar().add_working_days(ended, RECORD_DAYS)
 
 
 @dataclass(frozen=True)

@@ -116,7 +116,7 @@ def own_help(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     person = herself(viewer)
     row = gate.get(helps.of_person(viewer.person), viewer, "read", uuid=uuid)
-    form = TimesForm.of(row, request.POST if "day" in request.POST else None)
+    form = TimesForm.for_help(row, request.POST if "day" in request.POST else None)
     objection = ObjectionForm(request.POST if request.POST.get("do") == "object" else None)
     with attempt() as tried:
         if request.method == "POST" and not objection.errors:

@@ -70,10 +70,12 @@ def card_door(request: Request, number: int) -> HttpResponse:
     """Redirect a scanned card: a worker to that card, anybody else to their own or the public page."""
     viewer = request.viewer
     if viewer is not PASSER_BY:
-        rows = Holder.objects.filter(viewer.scope("hours.keep"), bearing(number)).select_related("person")
+        rows = Holder.objects.filter(viewer.build_scope_filter("hours.keep"), bearing(number)).select_related("person")
         if (holder := rows.first()) is not None:
             return redirect("timebank:account", holder.person.uuid)
-        if LostCard.objects.filter(viewer.scope("hours.keep", "holder__place_path"), number=number).exists():
+        if LostCard.objects.filter(
+            viewer.build_scope_filter("hours.keep", "holder__place_path"), number=number
+        ).exists():
             return redirect(f"{reverse('timebank:find')}?q={number}")
     # The same answer for every number, so that a found card reveals nothing.
     return redirect("timebank:mine" if viewer.person else "timebank:bank")

@@ -53,7 +53,7 @@ def _answering(
     with matter_transaction(number, verb, by=by, now=now, key=key) as transition:
         if str(transition.matter.holder.uuid) not in by.groups and gate.may(by, "answer", transition.matter):
             transition.writer.on_behalf_of = f"unit:{transition.matter.holder.uuid}"
-            transition.relayed = told.fact(now) if told else {}
+            transition.relayed = told.build_payload(now) if told else {}
         yield transition
         transition.store_result(number)
 

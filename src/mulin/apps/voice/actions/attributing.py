@@ -63,7 +63,7 @@ def _take_out(judged: Evaluation, voice: Voice, writer: Writer) -> None:
     for row in voice.thread.attachments.filter(role=EVALUATION_RECORDING, at=judged.at).select_related("thread"):
         attachments.drop(row, by=writer.by, now=writer.now)
     if comment is not None and comment.shredded_at is None:
-        writer.entry(voice.thread, "redacted", {"sealed": [str(comment.uuid)]}, on_behalf_of="")
+        writer.add_entry(voice.thread, "redacted", {"sealed": [str(comment.uuid)]}, on_behalf_of="")
         shred(comment, now=writer.now)
 
 
@@ -103,7 +103,7 @@ def put_down_to(*, number: str, person: Person, by: Viewer, now: datetime, slip_
             voice.spoken_by = None
         if slip_astray:
             voice.slip_mac, voice.slip_printed_at = "", None
-        writer.entry(
+        writer.add_entry(
             voice.thread,
             "speaker_corrected",
             {"was": was, "now": str(person.uuid), "slip_stopped": slip_astray},
@@ -111,7 +111,7 @@ def put_down_to(*, number: str, person: Person, by: Viewer, now: datetime, slip_
         )
         if voice.words_public and not _may_show(voice, number, now):
             voice.words_public = False
-            writer.entry(voice.thread, "consent_withdrawn", {}, on_behalf_of="")
+            writer.add_entry(voice.thread, "consent_withdrawn", {}, on_behalf_of="")
         voice.save()
         if judged is not None:
             _take_out(judged, voice, writer)

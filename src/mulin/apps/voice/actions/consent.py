@@ -35,7 +35,7 @@ def on_consent_withdrawn(said: ConsentWithdrawn) -> None:
         for voice in rows.order_by("pk"):
             voice.words_public = False
             voice.save(update_fields=["words_public"])
-            writer.entry(voice.thread, "consent_withdrawn", {})
+            writer.add_entry(voice.thread, "consent_withdrawn", {})
 
 
 def consent(*, number: str, public: bool, by: Viewer, now: datetime) -> Voice:
@@ -54,5 +54,5 @@ def consent(*, number: str, public: bool, by: Viewer, now: datetime) -> Voice:
             voice.words_public = public
             voice.save(update_fields=["words_public"])
             verb = "consented" if public else "consent_withdrawn"
-            writer.entry(voice.thread, verb, {}, on_behalf_of=for_whom(by, voice))
+            writer.add_entry(voice.thread, verb, {}, on_behalf_of=for_whom(by, voice))
     return voice

@@ -23,10 +23,10 @@ def close_imported(*, voice: Voice, state: str, reply: str, by: Viewer, now: dat
         voice.state, voice.due_at, voice.replied_at = state, None, now if voice.ticket else None
         voice.save(update_fields=["state", "due_at", "replied_at"])
         if state == Voice.State.ANSWERED:
-            writer.entry(voice.thread, "answered", {"text": seal(reply)[1], ELSEWHERE: True})
+            writer.add_entry(voice.thread, "answered", {"text": seal(reply)[1], ELSEWHERE: True})
         else:
-            writer.entry(voice.thread, "withdrawn", {ELSEWHERE: True})
-        writer.face(voice.thread, state=state, due=None)
+            writer.add_entry(voice.thread, "withdrawn", {ELSEWHERE: True})
+        writer.update_thread(voice.thread, state=state, due=None)
 
 
 def is_closed_as_imported(voice: Voice) -> bool:

@@ -160,7 +160,7 @@ def record(
             voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=earlier)
             # The secret is derived from the form token, so a repeated submission gets the same receipt.
             return Slip(voice, slips.make_secret(earlier, key) if with_slip else "")
-        thread = writer.open(
+        thread = writer.open_thread(
             kind="voice",
             place_code=_place_code(place.path),
             place_path=place.path,
@@ -196,7 +196,7 @@ def record(
             category=category,
             source_key=source_key,
         )
-        writer.entry(
+        writer.add_entry(
             thread,
             "heard",
             {
@@ -254,7 +254,7 @@ def correct(
         sealed, words_ref = seal(text)
         fact: dict[str, object] = {"words": words_ref, **keep_hers(voice.thread, photos, role="added", now=now)}
         fact |= recordings.name_recording(aloud)
-        writer.entry(voice.thread, "corrected", fact, on_behalf_of=for_whom(by, voice))
+        writer.add_entry(voice.thread, "corrected", fact, on_behalf_of=for_whom(by, voice))
         idempotency.settle(key, number)
         added = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
         search_index.refresh(search.VOICE, [voice.pk])
@@ -275,7 +275,7 @@ def confirm(*, number: str, by: Viewer, now: datetime) -> Voice:
         if voice.confirmed_at is None:
             voice.confirmed_at = now
             voice.save(update_fields=["confirmed_at"])
-            writer.entry(voice.thread, "confirmed", {}, on_behalf_of=for_whom(by, voice))
+            writer.add_entry(voice.thread, "confirmed", {}, on_behalf_of=for_whom(by, voice))
     return voice
 
 
@@ -285,8 +285,8 @@ def end(writer: Writer, voice: Voice, state: str, verb: str, payload: dict[str, 
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
     voice.state, voice.due_at = state, None
     voice.save(update_fields=["state", "due_at"])
-    line = writer.entry(voice.thread, verb, payload)
-    writer.face(voice.thread, state=state, due=None)
+    line = writer.add_entry(voice.thread, verb, payload)
+    writer.update_thread(voice.thread, state=state, due=None)
     passing_on.of_voice(voice, line, writer)
     return voice
 
@@ -323,20 +323,20 @@ def withdraw(*, number: str, by: Viewer, now: datetime, forget: bool = False) ->
         speakers.refuse_party(by, voice, held)
         voice.state, voice.due_at = Voice.State.WITHDRAWN, None
         voice.save(update_fields=["state", "due_at"])
-        writer.entry(voice.thread, "withdrawn", {}, on_behalf_of=for_whom(by, voice))
+        writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of=for_whom(by, voice))
         if voice.thread.kind == "voice":
-            writer.face(voice.thread, state=Voice.State.WITHDRAWN, due=None)
+            writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
         if forget:
             voice.speaker_name = voice.speaker_phone = voice.ticket = ""
             voice.save(update_fields=["speaker_name", "speaker_phone", "ticket"])
             forget_where(voice)
             sealed = [voice.words, *(row.words for row in voice.corrections.select_related("words"))]
-            sealed += sealed_in(writer.lines(voice.thread))
-            writer.entry(voice.thread, "redacted", {"sealed": [str(row.uuid) for row in sealed]})
+            sealed += sealed_in(writer.list_thread_entries(voice.thread))
+            writer.add_entry(voice.thread, "redacted", {"sealed": [str(row.uuid) for row in sealed]})
             for row in sealed:
                 shred(row, now=now)
-            WeChatLink.forget(voice)
-            Posted.forget(voice)
+            WeChatLink.erase_for_voice(voice)
+            Posted.erase_for_voice(voice)
             drop_hers(voice, by=by, now=now)
         speakers.mark_again([voice], writer)
     return voice

@@ -89,7 +89,7 @@ def tie(
     for voice in voices:
         facts = _joining(transition, voice, reason, same, follows=herself and is_unknown(voice))
         transition.apply_entry("linked", facts | _write_limit(voice.hotline_limit))
-        passing_on.of_voice(voice, writer.entry(voice.thread, "linked_to", {"matter": number}), writer)
+        passing_on.of_voice(voice, writer.add_entry(voice.thread, "linked_to", {"matter": number}), writer)
     join(transition.matter, voices, by=writer.by, now=writer.now, reason=reason)
     Thread.objects.filter(pk__in=[voice.thread_id for voice in voices]).update(
         state=Voice.State.LINKED, due=None, continues_in=number, changed_at=writer.now
@@ -202,10 +202,13 @@ def unlink(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str) -
         if transition.state.phase in JUDGING:
             judging.count_again(transition)
         part(transition.matter, [row], now=now)
-        row.state, row.due_at = Voice.State.WAITING, row.limit_clock(clock.due(row.recorded_at, Allowance(hours=24)))
+        row.state, row.due_at = (
+            Voice.State.WAITING,
+            row.cap_at_hotline_deadline(clock.due(row.recorded_at, Allowance(hours=24))),
+        )
         row.save(update_fields=["state", "due_at"])
-        writer.entry(row.thread, "unlinked_from", {"matter": matter, "reason": reason.strip()})
-        writer.face(row.thread, state=Voice.State.WAITING, due=row.due_at, continues_in="")
+        writer.add_entry(row.thread, "unlinked_from", {"matter": matter, "reason": reason.strip()})
+        writer.update_thread(row.thread, state=Voice.State.WAITING, due=row.due_at, continues_in="")
         return transition.save_and_notify()
 
 
@@ -233,7 +236,7 @@ def _keep_its_day(away: MatterTransaction, home: MatterTransaction, now: datetim
     state, other, into = away.state, home.state, home.matter.thread.number
     if state.phase not in DATED or (due := state.own_due) is None:
         return
-    resolved = {line.payload["id"] for line in away.writer.lines(away.matter.thread) if _resolved(line)}
+    resolved = {line.payload["id"] for line in away.writer.list_thread_entries(away.matter.thread) if _resolved(line)}
     if any(one.id in resolved for one in state.open_promises):
         raise Refusal(_("这件事上有会上定下、还没办完的承诺，不能并走。可以把 %(into)s 并进这一件。") % {"into": into})
     if (other.own_due is None or due < other.own_due) and (other.phase in DATED or due <= now):
@@ -352,15 +355,15 @@ def split(
             old.apply_entry("unlinked", leaving(old, row, reason))
         first, level = rows[0], old.state.level
         new = first.thread.number
-        old.writer.entry(old.matter.thread, "split", {"into": new, "count": len(rows), "reason": reason})
+        old.writer.add_entry(old.matter.thread, "split", {"into": new, "count": len(rows), "reason": reason})
         part(old.matter, rows, now=now)
         holder = old.matter.holder if level else committee_of(first.place_path)
         more: dict[str, Any] = {"follow": follow} if follow else {}
         more["limits"] = {name: end for name, end in old.state.limits.items() if name in voices}
         transition = begin(old.writer, rows, text, holder=holder, level=level, out_of=number, reason=reason, **more)
         for row in rows[1:]:
-            old.writer.entry(row.thread, "linked_to", {"matter": new})
-            old.writer.face(row.thread, continues_in=new)
+            old.writer.add_entry(row.thread, "linked_to", {"matter": new})
+            old.writer.update_thread(row.thread, continues_in=new)
         decide(transition.matter, category, by=by, now=now)
         if old.state.phase in JUDGING:
             count_again(old)

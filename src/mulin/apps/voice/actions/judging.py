@@ -71,7 +71,9 @@ def _check_late_paper(transition: MatterTransaction, filled_on: date | None) -> 
     writer, state = transition.writer, transition.state
     if state.phase not in {*JUDGING, Phase.CLOSED} or (state.window_ends and writer.now < state.window_ends):
         return {}
-    windows = [line.payload for line in writer.lines(transition.matter.thread) if "window_ends" in line.payload]
+    windows = [
+        line.payload for line in writer.list_thread_entries(transition.matter.thread) if "window_ends" in line.payload
+    ]
     ends = datetime.fromisoformat(windows[-1]["window_ends"]) if windows else None
     if ends is None or writer.now < ends:
         return {}
@@ -277,7 +279,7 @@ def say_again(
         facts = {"voice": voice, "text": text_ref, **sent}
         Correction.objects.create(voice=row, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
         search_index.refresh(search.VOICE, [row.pk])
-        transition.writer.entry(transition.matter.thread, "said_again", facts, on_behalf_of=for_whom(by, row))
+        transition.writer.add_entry(transition.matter.thread, "said_again", facts, on_behalf_of=for_whom(by, row))
         _reopen(transition)
         transition.store_result(number)
         matter = transition.save_and_notify()

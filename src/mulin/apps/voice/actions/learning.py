@@ -57,7 +57,7 @@ def learn(work: Work) -> None:
     erased = list(outlived().values_list("version", flat=True))
     newest = Learnt.objects.order_by("-version").defer("data").first()
     last = Decision.objects.aggregate(last=Max("pk"))["last"] or 0
-    work.tell(examples=newest.examples if newest else 0, erased=len(erased))
+    work.report_counters(examples=newest.examples if newest else 0, erased=len(erased))
     if not erased and newest is not None and newest.last_decision == last:
         return
     taxonomy = categories.words_of(categories.on(local_day(now)))
@@ -71,7 +71,7 @@ def learn(work: Work) -> None:
             _keep(model, number=(newest.version if newest else 0) + 1, last=last, now=now, use=not held)
         stale = Learnt.objects.filter(forgotten_at=None, in_use=False).order_by("-version")[KEPT:]
         _forget(Learnt.objects.filter(pk__in=[row.pk for row in stale.defer("data")]), now)
-        work.tell(examples=len(lesson))
+        work.report_counters(examples=len(lesson))
     shared_cache.drop_cached_value(categories.IN_USE)
 
 

@@ -188,7 +188,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         state, number = transition.state, voice.thread.number
         barred = voice.recorded_by == event.by or state.owners & set(event.groups)
         over = state.window_ends is None or event.at >= state.window_ends
-        said = number in state.judged or state.speaker(number) in state.counted
+        said = number in state.judged or state.get_speaker_key(number) in state.counted
         if state.phase not in JUDGING or said or over or barred or answers_for_it(voice, transition.matter, state):
             continue
         judging.judge(

@@ -38,8 +38,8 @@ def entered_by_mistake(*, number: str, by: Viewer, now: datetime) -> Voice:
             raise Refusal(_("%(number)s 本人看过或者补充过，不能撤销。") % {"number": number})
         voice.state, voice.due_at = Voice.State.MISTAKE, None
         voice.save(update_fields=["state", "due_at"])
-        writer.entry(voice.thread, "entered_by_mistake", {})
-        writer.face(voice.thread, state=Voice.State.MISTAKE, due=None)
+        writer.add_entry(voice.thread, "entered_by_mistake", {})
+        writer.update_thread(voice.thread, state=Voice.State.MISTAKE, due=None)
         search_index.forget(search.VOICE, [voice.pk])
     return voice
 
@@ -60,5 +60,5 @@ def retype(*, number: str, record: Callable[[], Slip], by: Viewer, now: datetime
         if wrong.state != Voice.State.WAITING or wrong.slip_printed_at or wrong.confirmed_at:
             raise Refusal(_("这条已经印了回执，或者有人在办，不能重打。请点开编号，在“更多操作”里代反映人补充。"))
         end(writer, wrong, Voice.State.WITHDRAWN, "withdrawn", {"anew": anew})
-        writer.face(wrong.thread, continues_in=anew)
+        writer.update_thread(wrong.thread, continues_in=anew)
     return slip

@@ -96,9 +96,9 @@ def begin(
     if same := marking.of_new([number for number in numbers if number not in more.get("follow", ())]):
         payload["same"] = same
     refuse_doors(payload, Voice.objects.filter(pk__in=[row.pk for row in voices]))
-    opened = writer.entry(first.thread, "opened", payload)
+    opened = writer.add_entry(first.thread, "opened", payload)
     ground = without_door(first.spot or first.place)  # a matter is public, and this may be a speaker's own door
-    writer.face(first.thread, place_path=ground.path)
+    writer.update_thread(first.thread, place_path=ground.path)
     matter = Matter.objects.create(
         thread=first.thread,
         title=text.title,

@@ -57,14 +57,14 @@ def receive(*, number: str, by: Viewer, now: datetime, aside: Sequence[str] = ()
         day = local_day(voice.heard_at)
         state = rules.fold(
             [
-                writer.entry(
+                writer.add_entry(
                     voice.thread, rules.RECEIVED, {"on": day.isoformat(), "limits": list(queries.limits_on(day))}
                 )
             ]
         )
         voice.state, voice.due_at = Voice.State.REFERRED, None
         voice.save(update_fields=["state", "due_at"])
-        writer.face(voice.thread, state=voice.state, due=None)
+        writer.update_thread(voice.thread, state=voice.state, due=None)
         _tell(voice, "您说的事由街道办来办，会书面告诉您。凭回执能看到期限。", now)
         return Petition.objects.create(
             voice=voice, stage=state.stage, due_on=state.due_on, aside=_aside(voice, aside, now)
@@ -82,11 +82,11 @@ def _take(number: str, by: Viewer) -> Petition:
 
 
 def _move(writer: Writer, row: Petition, verb: str, fact: dict[str, Any]) -> None:
-    writer.entry(row.voice.thread, verb, fact)
-    state = rules.fold(writer.lines(row.voice.thread))
+    writer.add_entry(row.voice.thread, verb, fact)
+    state = rules.fold(writer.list_thread_entries(row.voice.thread))
     row.stage, row.due_on = state.stage, state.due_on
     row.save(update_fields=["stage", "due_on"])
-    writer.face(row.voice.thread)
+    writer.update_thread(row.voice.thread)
 
 
 def issue(

@@ -89,7 +89,7 @@ def project(writer: Writer, matter: Matter, state: rules.Matter, known: Collecti
     matter.save(update_fields=[*fresh, "description", "version"])
     project_rounds(matter, (turn for turn in state.rounds if turn not in known))
     thread: Thread = matter.thread
-    writer.face(
+    writer.update_thread(
         thread,
         kind="matter",
         title=state.title,

@@ -52,7 +52,7 @@ def commit(transition: MatterTransaction, *, name: str, owner: Group, what: str,
 def _first_said(transition: MatterTransaction, now: datetime) -> date:
     """Return the day on which the current holder first named a due date, or today if it has not yet."""
     first = before = None
-    for line in transition.writer.lines(transition.matter.thread):
+    for line in transition.writer.list_thread_entries(transition.matter.thread):
         if line.verb in accepting.YES:
             before = first
         if line.verb == accepting.TAKEN_BACK:

@@ -72,7 +72,7 @@ def _convert(work: Work) -> None:
         there = Attachment.objects.filter(pk=row.pk)
         if there.exists():
             there.update(**_store(row.uuid, converted, ".aac.m4a"))
-            writer.entry(row.thread, "recording_converted", {"was": row.sha256, **name_recording(converted)})
+            writer.add_entry(row.thread, "recording_converted", {"was": row.sha256, **name_recording(converted)})
             file_removal.delete_on_commit(row.path, now=work.now())
 
 

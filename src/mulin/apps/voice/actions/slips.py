@@ -65,7 +65,9 @@ def issue(writer: Writer, voice: Voice, *, key: str, reason: str = "") -> Slip:
     secret = make_secret(voice.thread.number, key)
     mac = secret_mac(voice.thread.number, secret)
     if mac != voice.slip_mac:
-        writer.entry(voice.thread, "slip_issued", {"again": bool(voice.slip_mac), "reason": reason}, on_behalf_of="")
+        writer.add_entry(
+            voice.thread, "slip_issued", {"again": bool(voice.slip_mac), "reason": reason}, on_behalf_of=""
+        )
     voice.slip_mac, voice.slip_printed_at = mac, writer.now
     voice.save(update_fields=["slip_mac", "slip_printed_at"])
     return Slip(voice, secret)

@@ -101,8 +101,8 @@ def _save_with_clock(writer: Writer, voice: Voice, held: MatterTransaction | Non
     """Save a voice and update its own or its matter's deadline to follow the hotline's."""
     limit = voice.hotline_limit
     if voice.state == Voice.State.WAITING:
-        voice.due_at = voice.limit_clock(voice.recorded_at + HEARING)
-        writer.face(voice.thread, due=voice.due_at)
+        voice.due_at = voice.cap_at_hotline_deadline(voice.recorded_at + HEARING)
+        writer.update_thread(voice.thread, due=voice.due_at)
     voice.save()
     if held is not None and limit != was:
         held.apply_entry(DUE_SET, {"voice": voice.thread.number, "due": limit.isoformat() if limit else ""})
@@ -127,11 +127,11 @@ def correct_ticket(*, number: str, ticket: Ticket, by: Viewer, now: datetime) ->
         voice.confidential = ticket.confidential
         if concealing:
             if voice.words_public:
-                writer.entry(voice.thread, "consent_withdrawn", {})
+                writer.add_entry(voice.thread, "consent_withdrawn", {})
             conceal_caller(voice)
             if voice.thread.kind == "voice":
-                writer.face(voice.thread, place_path=voice.place_path)
-        writer.entry(voice.thread, "ticket_noted", {})
+                writer.update_thread(voice.thread, place_path=voice.place_path)
+        writer.add_entry(voice.thread, "ticket_noted", {})
         _save_with_clock(writer, voice, held, was)
         if concealing:
             speakers.mark_again([voice], writer)
@@ -154,7 +154,7 @@ def save_reply(*, number: str, text: str, by: Viewer, now: datetime, key: str = 
     with writing(by=by, now=now) as writer:
         voice = _take_ticket(number, by)
         if idempotency.claim(key, now=now) is None:
-            writer.entry(voice.thread, SAVED, {"text": seal(intake.clean_words(text))[1]} if text.strip() else {})
+            writer.add_entry(voice.thread, SAVED, {"text": seal(intake.clean_words(text))[1]} if text.strip() else {})
             idempotency.settle(key, number)
     return voice
 
@@ -166,6 +166,6 @@ def mark_replied(*, number: str, by: Viewer, now: datetime, replied: bool = True
         voice = _take_ticket(number, by)
         if replied != (voice.replied_at is not None):
             was, voice.replied_at = voice.hotline_limit, now if replied else None
-            writer.entry(voice.thread, "ticket_replied" if replied else "ticket_reply_taken_back", {})
+            writer.add_entry(voice.thread, "ticket_replied" if replied else "ticket_reply_taken_back", {})
             _save_with_clock(writer, voice, held, was)
     return voice

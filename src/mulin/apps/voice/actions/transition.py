@@ -91,7 +91,7 @@ class MatterTransaction(FoldedTransaction[rules.Matter]):
 def lock_matter(writer: Writer, number: str) -> MatterTransaction:
     """Lock and fold a matter inside an open transaction, for the system's steps and actions on several rows."""
     matter = locked_or_404(Matter, "thread", "holder", thread__number=number)
-    state = rules.fold(writer.lines(matter.thread))
+    state = rules.fold(writer.list_thread_entries(matter.thread))
     assert state is not None  # noqa: S101  the row exists only behind its `opened` entry
     return MatterTransaction(writer, state, matter)
 

@@ -89,7 +89,7 @@ def say_where(*, number: str, text: str, at_home: bool, by: Viewer, now: datetim
         for name, value in columns.items():
             setattr(voice, name, value)
         voice.save(update_fields=[*columns])
-        writer.entry(voice.thread, "located", {}, on_behalf_of=for_whom(by, voice))
+        writer.add_entry(voice.thread, "located", {}, on_behalf_of=for_whom(by, voice))
         search_index.refresh(search.VOICE, [voice.pk])
     return voice
 
@@ -115,8 +115,8 @@ def hand_to(*, number: str, community: Place, text: str, by: Viewer, now: dateti
             voice.spot = spot_named(community.path, voice.where) if voice.where else None
         voice.place, voice.place_path = community, community.path
         voice.save(update_fields=MOVED)
-        writer.face(voice.thread, place_path=community.path)
-        line = writer.entry(voice.thread, "passed_on", fact)
+        writer.update_thread(voice.thread, place_path=community.path)
+        line = writer.add_entry(voice.thread, "passed_on", fact)
         search_index.refresh(search.VOICE, [voice.pk])
         passing_on.of_voice(voice, line, writer)
     return voice

@@ -46,7 +46,7 @@ ROWS = 50
 
 def own_communities(viewer: Viewer) -> Any:
     """Return the communities in which the viewer may record voices."""
-    return communities().filter(viewer.scope("voice.record", "path"))
+    return communities().filter(viewer.build_scope_filter("voice.record", "path"))
 
 
 def _heard(form: LineForm, now: datetime) -> datetime:
@@ -175,7 +175,7 @@ def _line(request: Request, stack: uuid.UUID | None) -> HttpResponse:
                 said = _("已登记，编号 %(number)s。") % {"number": voice.thread.number}
                 messages.success(request, said, extra_tags=done)
                 return redirect(request.path)
-        form.begin_at_mistake()
+        form.focus_first_error()
     asked = last if last and not wrong and last.state == Voice.State.WAITING and not last.words.shredded_at else None
     near = (
         alike(asked.words.text, viewer=viewer, path=asked.place_path, now=now, without=asked.thread.number, most=3)

@@ -111,7 +111,7 @@ def judge_for_her(request: Request, number: str) -> HttpResponse:
 
 def _questions(request: Request, voice: Voice, form: JudgeForHerForm, rung: RungForm) -> dict[str, object]:
     own = own_page(voice, now=timezone.now())
-    form.about(own.matter)
+    form.add_explained_help_text(own.matter)
     matter = own.matter
     lines = story(matter.thread) if matter else []
     since = max((line.seq for line in lines if line.verb == "reopened"), default=0)

@@ -50,7 +50,7 @@ def _list_units(request: Request) -> list[tuple[object, str]]:
     for text in request.GET.getlist("unit"):
         with suppress(ValueError):
             asked.append(UUID(text))
-    holds = Matter.objects.filter(request.viewer.scope("voice.read"), holder=OuterRef("pk"))
+    holds = Matter.objects.filter(request.viewer.build_scope_filter("voice.read"), holder=OuterRef("pk"))
     units = Group.objects.filter(Q(Exists(holds)) | Q(uuid__in=asked)).order_by("place_path", "pk")
     return [(unit.uuid, unit.title) for unit in units]
 
@@ -80,7 +80,7 @@ def _asks_for_running(request: Request) -> bool:
 def list_staff_matters(request: Request, now: datetime) -> QuerySet[Matter]:
     """Return the matters of the viewer's places: by deadline if filtered to running ones, else newest first."""
     viewer, running = request.viewer, _asks_for_running(request)
-    rows = matters(viewer, Filters(), now=now).filter(viewer.scope("voice.read"))
+    rows = matters(viewer, Filters(), now=now).filter(viewer.build_scope_filter("voice.read"))
     return rows.order_by(F("due_at").asc(nulls_last=True), "-pk") if running else rows
 
 

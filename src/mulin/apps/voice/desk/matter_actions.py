@@ -51,23 +51,23 @@ class MatterActions:
     def build(self) -> Actions:
         """Return the actions that the viewer is permitted, in menu order."""
         groups = (
-            (urging.STEER, self._build_steering),
-            ("reply", self._build_replying),
-            ("matter.open", self._build_following),
-            ("answer", self._build_answering),
-            ("owe", self._build_delivering),
-            ("answer", self._build_declining),
-            ("matter.open", self._build_tidying),
+            (urging.STEER, self._build_supervision_actions),
+            ("reply", self._build_reply_actions),
+            ("matter.open", self._build_dispatch_actions),
+            ("answer", self._build_acceptance_actions),
+            ("owe", self._build_delivery_actions),
+            ("answer", self._build_defer_or_decline_actions),
+            ("matter.open", self._build_editing_actions),
         )
         actions: Actions = {}
         for verb, build_group in groups:
             if gate.may(self.viewer, verb, self.matter):
                 actions |= build_group()
         if "accept" in actions or gate.may(self.viewer, "take", self.matter):
-            actions["take"] = self._build_take()
-        return {name: self._complete(name, action) for name, action in actions.items()}
+            actions["take"] = self._build_handover_answer_action()
+        return {name: self._add_shared_behaviour(name, action) for name, action in actions.items()}
 
-    def _complete(self, name: str, action: Action) -> Action:
+    def _add_shared_behaviour(self, name: str, action: Action) -> Action:
         """Add the success message, the relayed-answer fields, and a redirect for a unit that lost the matter."""
 
         def run(form: Any) -> str:
@@ -88,11 +88,13 @@ class MatterActions:
         )
         return with_sentences(self.request, done) if name in WORDY else done
 
-    def _run(self, action: Callable[..., object]) -> Callable[[Any], object]:
+    def _bind_all_fields(self, action: Callable[..., object]) -> Callable[[Any], object]:
         """Return a callback that calls an action with all of a form's fields as keywords."""
         return lambda form: action(**self.call, **form.cleaned_data)
 
-    def _run_with(self, action: Callable[..., object], *names: str, relayed: bool = False) -> Callable[[Any], object]:
+    def _bind_fields(
+        self, action: Callable[..., object], *names: str, relayed: bool = False
+    ) -> Callable[[Any], object]:
         """Return a callback that calls an action with the named fields; `relayed` adds who in the unit answered."""
 
         def run(form: Any) -> object:
@@ -102,14 +104,14 @@ class MatterActions:
 
         return run
 
-    def _build_steering(self) -> Actions:
+    def _build_supervision_actions(self) -> Actions:
         live, watched = self.matter.phase in LIVE, bool(getattr(self.matter, "watched", False))
-        follow, watch = partial(Action, group=_("跟进")), self._run(urging.watch)
+        follow, watch = partial(Action, group=_("跟进")), self._bind_all_fields(urging.watch)
         public = _("督办要求公开，到检查日期会列入街道的待办。")
         return {
             "urge": follow(
                 _("催办"),
-                self._run(urging.urge),
+                self._bind_all_fields(urging.urge),
                 UrgeForm,
                 offered=live and self.matter.paused_until is None,
                 icon="megaphone",
@@ -117,13 +119,15 @@ class MatterActions:
             ),
             "watch": follow(_("督办"), watch, WatchForm, offered=live and not watched, icon="eye", note=public),
             "look": follow(_("继续督办"), watch, WatchForm, offered=live and watched, icon="eye", note=public),
-            "unwatch": follow(_("结束督办"), self._run(urging.end_watch), EndForm, offered=watched, icon="eye-off"),
+            "unwatch": follow(
+                _("结束督办"), self._bind_all_fields(urging.end_watch), EndForm, offered=watched, icon="eye-off"
+            ),
         }
 
-    def _build_replying(self) -> Actions:
+    def _build_reply_actions(self) -> Actions:
         reply = Action(
             _("答复反映人"),
-            self._run_with(answering.reply, "text", "key"),
+            self._bind_fields(answering.reply, "text", "key"),
             build_words_form(_("答复内容（公开）")),
             offered=self.matter.phase != Phase.MERGED,
             note=_("答复公开，反映人打开回执就能看到，不能撤回。"),
@@ -132,7 +136,7 @@ class MatterActions:
         )
         return {"reply": reply}
 
-    def _build_following(self) -> Actions:
+    def _build_dispatch_actions(self) -> Actions:
         matter, follow = self.matter, partial(Action, group=_("跟进"))
         steers = matter.phase == Phase.RETURNED and gate.may(self.viewer, urging.STEER, matter)
 
@@ -142,7 +146,7 @@ class MatterActions:
         return {
             "ask": follow(
                 _("重新派单") if matter.phase == Phase.ASKED else _("派单"),
-                self._run(matters.ask),
+                self._bind_all_fields(matters.ask),
                 partial(matter_forms.build_assign_form, matter),
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or steers,
                 note=_("派单以后，单位会在自己的页面上看到，反映人会收到通知。办理时限不变。"),
@@ -161,7 +165,7 @@ class MatterActions:
             ),
             "pause": follow(
                 _("挂起（暂停计时）"),
-                self._run(clocks.pause),
+                self._bind_all_fields(clocks.pause),
                 working.PauseForm,
                 offered=matter.phase in ANSWERING and matter.paused_until is None and not self.holds,
                 note=_("理由和日期公开，到期自动恢复计时。"),
@@ -170,20 +174,20 @@ class MatterActions:
             ),
             "resume": follow(
                 _("恢复计时"),
-                self._run(clocks.resume),
+                self._bind_all_fields(clocks.resume),
                 offered=matter.paused_until is not None,
                 note=_("办理时限只顺延已经挂起的天数。"),
                 icon="clock",
             ),
         }
 
-    def _take_back(self, _form: Any) -> None:
+    def _undo_acceptance(self, _form: Any) -> None:
         with press(self.request):
             told = answering.take_back(**self.call)
             said = _("撤回了。已经听说的人，会再告诉一声。") if told else _("撤回了，还没有通知过反映的人。")
             messages.success(self.request, said)
 
-    def _build_answering(self) -> Actions:
+    def _build_acceptance_actions(self) -> Actions:
         matter, answer = self.matter, partial(Action, group=self.unit_group)
 
         def promise(form: Any) -> None:
@@ -193,12 +197,12 @@ class MatterActions:
         return {
             "accept": answer(
                 _("签收"),
-                self._run_with(answering.accept, relayed=True),
+                self._bind_fields(answering.accept, relayed=True),
                 offered=matter.phase == Phase.ASKED,
                 note=_("签收后公开记在这家单位名下，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
                 icon="check",
             ),
-            "back": Action(_("撤回签收"), self._take_back, offered=False, success=""),
+            "back": Action(_("撤回签收"), self._undo_acceptance, offered=False, success=""),
             "promise": answer(
                 _("追加承诺") if matter.phase == Phase.PROMISED else _("承诺时限"),
                 promise,
@@ -209,7 +213,7 @@ class MatterActions:
             ),
             "call": Action(
                 _("请社区联系反映人"),
-                self._run_with(answering.want_call, "text", "key"),
+                self._bind_fields(answering.want_call, "text", "key"),
                 build_words_form(_("要问反映人什么（不公开）"), _("窗口的社工看得到。")),
                 offered=matter.phase in LIVE,
                 note=_("单位看不到反映人是谁。社区联系以后，会把结果写回来。"),
@@ -218,7 +222,7 @@ class MatterActions:
             ),
         }
 
-    def _build_delivering(self) -> Actions:
+    def _build_delivery_actions(self) -> Actions:
         matter, answer = self.matter, partial(Action, group=self.unit_group)
 
         def read_proof(form: Any) -> dict[str, Any]:
@@ -248,7 +252,7 @@ class MatterActions:
             ),
             "propose": answer(
                 _("申请延期"),
-                self._run(answering.propose_date),
+                self._bind_all_fields(answering.propose_date),
                 partial(matter_forms.build_extension_form, matter),
                 offered=matter.phase == Phase.PROMISED,
                 note=_("两个日期都公开。社区同意以前，过了原来的日期仍算逾期。"),
@@ -256,12 +260,12 @@ class MatterActions:
             ),
         }
 
-    def _build_declining(self) -> Actions:
+    def _build_defer_or_decline_actions(self) -> Actions:
         matter, answer = self.matter, partial(Action, group=self.unit_group)
         return {
             "plan": answer(
                 _("列入计划"),
-                self._run_with(answering.plan, "text", "due", "key", relayed=True),
+                self._bind_fields(answering.plan, "text", "due", "key", relayed=True),
                 partial(matter_forms.build_plan_form, matter),
                 offered=matter.phase in ANSWERING - {Phase.PROMISED},
                 note=_("一时办不了的，写明下一步和日期。内容公开，事项仍算在办。"),
@@ -269,7 +273,7 @@ class MatterActions:
             ),
             "handover": answer(
                 _("转派"),
-                self._run(answering.hand_over),
+                self._bind_all_fields(answering.hand_over),
                 partial(matter_forms.build_handover_form, matter),
                 offered=matter.phase in HANDING and matter.handover == "",
                 note=_("对方签收以前，仍由原单位负责，办理时限不变。"),
@@ -287,7 +291,7 @@ class MatterActions:
             ),
             "explain": answer(
                 _("无法办理"),
-                self._run_with(answering.explain, "text", "ground"),
+                self._bind_fields(answering.explain, "text", "ground"),
                 working.ExplainForm,
                 offered=matter.phase in ANSWERING,
                 note=_("原因和依据公开，随后回访反映人；反映人不接受的，提级重办。"),
@@ -296,7 +300,7 @@ class MatterActions:
             ),
         }
 
-    def _build_take(self) -> Action:
+    def _build_handover_answer_action(self) -> Action:
         def take(form: Any) -> None:
             data = form.cleaned_data
             answering.answer_handover(**self.call, agreed=data["agreed"] == "yes", text=data["text"])
@@ -312,7 +316,7 @@ class MatterActions:
             group=self.unit_group,
         )
 
-    def _build_tidying(self) -> Actions:
+    def _build_editing_actions(self) -> Actions:
         matter, tidy = self.matter, partial(Action, group=_("整理"))
         merged, by, now = matter.phase == Phase.MERGED, self.viewer, self.call["now"]
 
@@ -326,7 +330,7 @@ class MatterActions:
         return {
             "edit": tidy(
                 _("编辑标题和说明"),
-                self._run(matters.edit),
+                self._bind_all_fields(matters.edit),
                 partial(matter_forms.build_edit_form, matter),
                 offered=not merged,
                 note=_("这些内容公开，不要写姓名、门牌和电话。"),
@@ -335,7 +339,7 @@ class MatterActions:
             ),
             "category": tidy(
                 _("修改类别"),
-                self._run(categories.recategorise),
+                self._bind_all_fields(categories.recategorise),
                 partial(working.RecategoriseForm, initial={"category": matter.category}),
                 offered=not merged,
                 icon="layers",
@@ -348,10 +352,12 @@ class MatterActions:
                 note=_("这一件并入另一件一起办，以后还能取消合并。"),
                 icon="merge",
             ),
-            "unmerge": tidy(_("取消合并"), self._run(joining.unmerge), working.WhyForm, offered=merged, icon="split"),
+            "unmerge": tidy(
+                _("取消合并"), self._bind_all_fields(joining.unmerge), working.WhyForm, offered=merged, icon="split"
+            ),
             "split": tidy(
                 _("拆分"),
-                self._run(joining.split),
+                self._bind_all_fields(joining.split),
                 partial(matter_forms.build_split_form, matter),
                 offered=matter.voice_count > 1 and not merged,
                 note=_("勾选的诉求另立一个事项，有自己的编号。"),

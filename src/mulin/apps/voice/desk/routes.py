@@ -60,7 +60,7 @@ def overview(request: Request) -> HttpResponse:
     """List current and future routes, with the gaps in them and the form for adding one."""
     now = timezone.now()
     today, by = local_day(now), request.viewer
-    places = Place.objects.filter(kind__in=KINDS).filter(by.scope(VERB, "path")).order_by("path")
+    places = Place.objects.filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
     answering = units().order_by("place_path", "name")
     rows = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit")
     add = Action(

@@ -67,5 +67,5 @@ def list_rules(request: Request) -> HttpResponse:
         actions={"least": change_least},
         default_post="least",
     )
-    unknown = calendar().unknown(today, today.replace(year=today.year + (today.month == 12)))
+    unknown = calendar().list_unknown_years(today, today.replace(year=today.year + (today.month == 12)))
     return serve_list(request, listing, "voice/rules.html", {"least": least, "unknown": unknown})

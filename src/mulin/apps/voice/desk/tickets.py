@@ -127,7 +127,7 @@ def _build_bulk(request: Request) -> dict[str, BulkAction]:
 
 def _build_columns(replies: dict[int, Reply], now: datetime) -> list[Column]:
     def build_words(voice: Voice) -> Cell:
-        text = Truncator(voice.mask(voice.words.text)).chars(60) or _("原话已删除")
+        text = Truncator(voice.mask_confidential_caller(voice.words.text)).chars(60) or _("原话已删除")
         tags = ((_("保密"), "plum"),) if voice.confidential else ()
         return Cell(text, href=reverse("voice:voice_desk", args=[voice.thread.number]), tags=tags)
 
@@ -148,7 +148,9 @@ def _build_columns(replies: dict[int, Reply], now: datetime) -> list[Column]:
         Column(gettext_lazy("状态"), build_state),
         Column(gettext_lazy("交办时间"), "handed_at", sort="handed_at"),
         Column(gettext_lazy("热线时限"), build_due, sort="ticket_due_at"),
-        Column(gettext_lazy("回复内容"), lambda voice: voice.mask(replies[voice.pk].text), shown=False),
+        Column(
+            gettext_lazy("回复内容"), lambda voice: voice.mask_confidential_caller(replies[voice.pk].text), shown=False
+        ),
     ]
 
 

@@ -90,7 +90,7 @@ class VoiceActions:
         except ValueError:
             return otherwise
 
-    def _settle(self, step: Callable[[dict[str, Any]], tuple[str, str]]) -> Callable[[Any], str]:
+    def _wrap_triage_step(self, step: Callable[[dict[str, Any]], tuple[str, str]]) -> Callable[[Any], str]:
         """Wrap a step that ends a voice's waiting and returns a success message and a redirect URL."""
 
         def run(form: Any) -> str:
@@ -133,36 +133,36 @@ class VoiceActions:
         form.fields["title"].widget.attrs["autofocus"] = not sent
         return form
 
-    def _open(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _open_matter(self, data: dict[str, Any]) -> tuple[str, str]:
         best = self.suggested[0].code if self.suggested else ""
         matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best, **data)
         said = _("已受理，编号仍是 %(number)s。") % {"number": self.number}
         return said, reverse("voice:matter_desk", args=[self.number])
 
-    def _link(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _link_to_matter(self, data: dict[str, Any]) -> tuple[str, str]:
         into, by = parse(data["number"]), self.viewer
         joining.link(voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now)
         said = _("%(number)s 已归入 %(into)s。") % {"number": self.number, "into": into}
         return said, reverse("voice:matter_desk", args=[into])
 
-    def _answer(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _answer_directly(self, data: dict[str, Any]) -> tuple[str, str]:
         intake.answer(number=self.number, text=data["text"], by=self.viewer, now=self.now)
         return _("%(number)s 已答复。") % {"number": self.number}, reverse("voice:pile")
 
-    def _refer(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _refer_elsewhere(self, data: dict[str, Any]) -> tuple[str, str]:
         intake.refer(number=self.number, where=data["text"], by=self.viewer, now=self.now)
         return _("%(number)s 已转外部门。") % {"number": self.number}, reverse("voice:pile")
 
-    def _pass_on(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _transfer_to_community(self, data: dict[str, Any]) -> tuple[str, str]:
         whereabouts.hand_to(number=self.number, by=self.viewer, now=self.now, **data)
         return _("已转给%(place)s，编号和时限不变。") % {"place": data["community"].title}, reverse("voice:pile")
 
-    def _build_settling(self) -> dict[str, Action]:
+    def _build_triage_actions(self) -> dict[str, Action]:
         settle = partial(Action, offered=self.waits, success="", group=_("其他处理方式"))
         refer_readers = _("反映人凭回执看得到。会写进公开台账，不要写反映人的名字和门牌。")
         answer = settle(
             pgettext("button", "当场答复"),
-            self._settle(self._answer),
+            self._wrap_triage_step(self._answer_directly),
             build_words_form(_("答复内容（不公开）"), _("反映人凭回执看得到。")),
             note=_("答复以后这条诉求就此了结，不能撤回。"),
             icon="message-circle-heart",
@@ -170,7 +170,7 @@ class VoiceActions:
         )
         refer = settle(
             _("转外部门"),
-            self._settle(self._refer),
+            self._wrap_triage_step(self._refer_elsewhere),
             build_words_form(_("转到哪里、找谁（不公开）"), refer_readers),
             note=_("用于不归街道管的事。转出以后不再计时。"),
             icon="log-out",
@@ -178,7 +178,7 @@ class VoiceActions:
         return {
             "open": settle(
                 _("受理"),
-                self._settle(self._open),
+                self._wrap_triage_step(self._open_matter),
                 self._build_open_form,
                 note=_("标题、说明和位置公开；原话和反映人不公开。选了承办单位就同时派单。"),
                 button=_("受理，下一条") if self.following else "",
@@ -188,7 +188,7 @@ class VoiceActions:
             ),
             "link": settle(
                 _("归入已有事项"),
-                self._settle(self._link),
+                self._wrap_triage_step(self._link_to_matter),
                 lambda *sent: LinkForm(*sent, same=self.same),
                 frequent=True,
                 note=_("办理时限按最早的一条算；办结以后也回访这位反映人。"),
@@ -197,7 +197,7 @@ class VoiceActions:
             "answer": with_sentences(self.request, answer),
             "elsewhere": settle(
                 _("转其他社区"),
-                self._settle(self._pass_on),
+                self._wrap_triage_step(self._transfer_to_community),
                 partial(ElsewhereForm, communities=communities()),
                 note=_("编号和时限不变，由那个社区接着办。"),
                 icon="send",
@@ -207,7 +207,7 @@ class VoiceActions:
 
     def build(self) -> dict[str, Action]:
         """Return the actions on the voice that the viewer is permitted."""
-        actions = self._build_settling() if self.may_open else {}
+        actions = self._build_triage_actions() if self.may_open else {}
         if self.may_open:
             actions |= build_ticket_actions(self.viewer, self.voice, self.now)
         if gate.may(self.viewer, "voice.record", self.voice):

@@ -120,7 +120,12 @@ def _offer_slips(request: Request, rows: Sequence[Voice]) -> HttpResponse:
 
 def _print_voices(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
     lines = [
-        [row.thread.number, Truncator(row.mask(row.words.text)).chars(400), row.place.title, deadline(row.due_at)]
+        [
+            row.thread.number,
+            Truncator(row.mask_confidential_caller(row.words.text)).chars(400),
+            row.place.title,
+            deadline(row.due_at),
+        ]
         for row in rows
     ]
     columns = {_("编号"): 4, _("诉求内容"): 11, _("位置"): 3, _("受理时限"): 3}
@@ -146,7 +151,7 @@ def pile(request: Request) -> HttpResponse:
         numbers = ticked.values_list("thread__number", flat=True)[: voices.A_RUN]
         request.GET.setlist("n", list(numbers))  # type: ignore[misc]  # a copy by now
     late = Q(due_at__lte=now)
-    first = waiting.filter(viewer.scope("matter.open")).values_list("thread__number", flat=True).first()
+    first = waiting.filter(viewer.build_scope_filter("matter.open")).values_list("thread__number", flat=True).first()
     in_turn = reverse("voice:voice_desk", args=[first], query={"back": "next"}) if first else ""
     grids = GridListing(request, "voice.read", "ground_path")
     listing = Listing(

@@ -107,7 +107,7 @@ class UnitField(forms.ChoiceField):
         super().__init__(label=_("承办单位"), **kwargs)
         self.empty, self.units = empty, {}
 
-    def offer(self, units: Sequence[Group], first: Sequence[tuple[str, Any]] = ()) -> None:
+    def set_unit_choices(self, units: Sequence[Group], first: Sequence[tuple[str, Any]] = ()) -> None:
         """Set the units that this field offers; `first` are leading choices that stand for no unit."""
         self.units = {str(unit.uuid): unit for unit in units}
         self.choices = [*first, ("", self.empty), *((name, unit.title) for name, unit in self.units.items())]

@@ -40,7 +40,7 @@ class JudgeForm(TokenForm):
     recording = RecordingField()
     photos = her_photos()
 
-    def about(self, matter: Matter | None) -> None:
+    def add_explained_help_text(self, matter: Matter | None) -> None:
         """Explain what the two answers mean when the unit has said that the matter cannot be done."""
         if matter is not None and matter.phase == Phase.EXPLAINED:
             self.fields["solved"].help_text = _(

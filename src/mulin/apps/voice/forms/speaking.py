@@ -92,7 +92,7 @@ class WordsForm(TokenForm):
 
     text = WordsField(label=_("写在这里"), widget=forms.Textarea(attrs={"rows": 3}))
 
-    def asking(self, label: str, readers: str = "") -> Self:
+    def set_text_label(self, label: str, readers: str = "") -> Self:
         """Set the text box's label and the help text that says who reads it; return the form."""
         self.fields["text"].label = label
         self.fields["text"].help_text = readers or self.fields["text"].help_text
@@ -101,7 +101,7 @@ class WordsForm(TokenForm):
 
 def build_words_form(label: str, readers: str = "") -> Callable[..., WordsForm]:
     """Return a factory for `WordsForm` instances with this label and help text."""
-    return lambda *sent: WordsForm(*sent).asking(label, readers)
+    return lambda *sent: WordsForm(*sent).set_text_label(label, readers)
 
 
 class MoreForm(WordsForm):

@@ -160,11 +160,11 @@ class Voice(models.Model):
         """Return the hotline's deadline until the reply has been sent, then None."""
         return None if self.replied_at else self.ticket_due_at
 
-    def limit_clock(self, end: datetime) -> datetime:
+    def cap_at_hotline_deadline(self, end: datetime) -> datetime:
         """Return the earlier of the given deadline and the hotline's."""
         return min(end, self.hotline_limit or end)
 
-    def mask(self, text: str) -> str:
+    def mask_confidential_caller(self, text: str) -> str:
         """Return a text for print or export with a confidential caller's identity masked."""
         return mask_caller(text, self.speaker_name) if self.confidential else text
 
@@ -228,7 +228,7 @@ class Posted(models.Model):
     attributes = models.TextField(blank=True)
 
     @classmethod
-    def forget(cls, voice: Voice) -> None:
+    def erase_for_voice(cls, voice: Voice) -> None:
         """Blank the data sent with a voice, keeping only the service code and the client."""
         cls.objects.filter(voice=voice).update(
             address="", lat_e7=None, lon_e7=None, email="", media_url="", attributes=""

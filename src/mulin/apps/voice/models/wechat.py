@@ -17,7 +17,7 @@ class WeChatLink(models.Model):
     linked_at = models.DateTimeField()
 
     @classmethod
-    def forget(cls, voice: Voice) -> None:
+    def erase_for_voice(cls, voice: Voice) -> None:
         """Delete the links and messages that tie a voice to a WeChat user."""
         cls.objects.filter(voice=voice).delete()
         WeChatMessage.objects.filter(voice=voice).delete()

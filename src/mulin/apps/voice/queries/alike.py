@@ -93,7 +93,7 @@ def alike(
     if len(text.strip()) < _SHORT or is_wordless(text):
         return []
     home = community_path(path)
-    near = keeper.near(text, now=now, most=_ASKED, least=LEAST)
+    near = keeper.find_similar(text, now=now, most=_ASKED, least=LEAST)
     wanted = {
         (one.kind, one.thread): worth
         for one in near
@@ -107,7 +107,7 @@ def alike(
         key=lambda one: (-one[0], one[2].pk),
     )[:most]
     texts = [row.title if isinstance(row, Matter) else row.words.text for _worth_, _kind, row in found]
-    spans = keeper.shared(text, texts)
+    spans = keeper.find_shared_spans(text, texts)
     return [
         Alike(kind, row, pieces(shown, where), worth)
         for (worth, kind, row), shown, where in zip(found, texts, spans, strict=True)
@@ -134,5 +134,5 @@ def _voices(viewer: Viewer, wanted: dict[tuple[str, int], float]) -> list[tuple[
     if not threads:
         return []
     rows = Voice.objects.filter(thread__in=threads, state=Voice.State.WAITING, words__shredded_at=None)
-    rows = gate.visible(rows, viewer, "search").filter(viewer.scope("voice.read"))
+    rows = gate.visible(rows, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
     return [("voice", row) for row in rows.select_related("thread", "place", "words")]

@@ -200,5 +200,5 @@ def public_place(voice: Voice) -> str:
     """Return the name of the known place that a voice is about, at most a building; never the speaker's text."""
     if voice.spot is not None:
         return without_door(voice.spot).title
-    at_her_door = any(door.is_at(voice.place_path) for door in doors_in(voice.where))
+    at_her_door = any(door.matches_path(voice.place_path) for door in doors_in(voice.where))
     return without_door(voice.place).title if at_her_door else ""

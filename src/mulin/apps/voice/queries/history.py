@@ -100,7 +100,7 @@ def _read_fact(facts: dict[str, Any], name: str) -> object:
         return PAUSES[facts["reason"]]
     if name in {"due", "was", "until"}:
         return short_day(date.fromisoformat(facts[name]))
-    return NAMES.title(facts[name]) if name.endswith("_name") else facts[name]
+    return NAMES.translate_name(facts[name]) if name.endswith("_name") else facts[name]
 
 
 def _build_title(line: Told, wording: Wording) -> str:

@@ -148,7 +148,7 @@ class Row(NamedTuple):
         """Return the matter's deadline, one second after `due`."""
         return self.due + timedelta(seconds=1) if self.due else None
 
-    def due_by(self, day: date, now: datetime) -> Row:
+    def with_commitment_deadline(self, day: date, now: datetime) -> Row:
         """Return a copy of the row with one commitment's due date as its deadline."""
         end = end_of(day)
         return self._replace(nearness=clock.nearness(end, start=self.opened_at, now=now), due=last_moment(end))

@@ -54,16 +54,16 @@ class Memory:
     index: Index = field(default_factory=lambda: Index(others=OTHERS))
     paths: dict[str, str] = field(default_factory=dict)
 
-    def read(self, threads: Sequence[int]) -> None:
+    def reload_threads(self, threads: Sequence[int]) -> None:
         """Replace these threads' texts in the index with their current ones."""
         for thread in threads:
             for key in (f"matter {thread}", f"voice {thread}"):
                 if self.paths.pop(key, None) is not None:
                     self.index.remove(key)
         for key, path, title, text in texts_of(Q(thread__in=threads)):
-            self.add(key, path, title, text)
+            self.add_text(key, path, title, text)
 
-    def add(self, key: str, path: str, title: str, text: str) -> None:
+    def add_text(self, key: str, path: str, title: str, text: str) -> None:
         """Add one text and its place path to the index."""
         self.index.add(key, text, title=title)
         self.paths[key] = path
@@ -95,7 +95,7 @@ def everything(day: date) -> Memory:
     """Build the index of all open texts, which takes about a second for a few thousand."""
     memory = Memory(day, *_register())
     for text in texts_of(Q()):
-        memory.add(*text)
+        memory.add_text(*text)
     return memory
 
 
@@ -107,15 +107,15 @@ class Keeper:
         self._memory: Memory | None = None
         self._builder: Thread | None = None
 
-    def take(self, memory: Memory) -> None:
+    def replace_snapshot(self, memory: Memory) -> None:
         """Replace the index with this snapshot."""
         with self._lock:
             self._memory = memory
 
-    def near(self, text: str, *, now: datetime, most: int, least: float) -> list[Near]:
+    def find_similar(self, text: str, *, now: datetime, most: int, least: float) -> list[Near]:
         """Return the open texts most similar to a text; empty while the first index is still being built."""
         with self._lock:
-            self._follow(local_day(now))
+            self._catch_up_with_register(local_day(now))
             if self._memory is None:
                 return []
             found = self._memory.index.similar(text, most, least=least)
@@ -125,13 +125,13 @@ class Keeper:
                 for kind, thread in [match.key.split()]
             ]
 
-    def shared(self, text: str, others: Iterable[str]) -> list[list[tuple[int, int]]]:
+    def find_shared_spans(self, text: str, others: Iterable[str]) -> list[list[tuple[int, int]]]:
         """Return, for each other text, the spans that it shares with this text."""
         with self._lock:
             index = self._memory.index if self._memory else Index(others=OTHERS)
             return [index.shared(text, other) for other in others]
 
-    def _follow(self, day: date) -> None:
+    def _catch_up_with_register(self, day: date) -> None:
         memory = self._memory
         if memory is not None and memory.day == day and memory.head == queries.head():
             return
@@ -141,7 +141,7 @@ class Keeper:
                 later = Entry.objects.filter(seq__gt=memory.seq).order_by().values_list("thread", flat=True)
                 threads = list(later.distinct()[: AT_ONCE + 1])
                 if len(threads) <= AT_ONCE:
-                    memory.read(threads)
+                    memory.reload_threads(threads)
                     memory.seq, memory.head = seq, head
                     return
             else:
@@ -149,17 +149,17 @@ class Keeper:
         fresh = Memory(day, seq, head)
         texts = texts_of(Q())
         for _count, text in zip(range(AT_ONCE), texts, strict=False):
-            fresh.add(*text)
+            fresh.add_text(*text)
         if next(texts, None) is None:
             self._memory = fresh
         elif self._builder is None or not self._builder.is_alive():
-            self._builder = Thread(target=self._build, args=(day,), name="open-texts", daemon=True)
+            self._builder = Thread(target=self._rebuild_in_background, args=(day,), name="open-texts", daemon=True)
             self._builder.start()
 
-    def _build(self, day: date) -> None:
+    def _rebuild_in_background(self, day: date) -> None:
         """Build a large index in a background thread; the next request catches up with changes made meanwhile."""
         try:
-            self.take(everything(day))
+            self.replace_snapshot(everything(day))
         except Exception:
             logger.exception("the index of open texts could not be made")
         finally:

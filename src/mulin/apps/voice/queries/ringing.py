@@ -46,7 +46,7 @@ def in_turn(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
 
 def judged_today(viewer: Viewer, *, now: datetime) -> QuerySet[Evaluation]:
     """Return the evaluations that the viewer recorded today, latest first."""
-    rows = Evaluation.objects.filter(viewer.scope("voice.judge", "voice__place_path"), by=viewer.ref)
+    rows = Evaluation.objects.filter(viewer.build_scope_filter("voice.judge", "voice__place_path"), by=viewer.ref)
     rows = rows.filter(at__gte=midnight(local_day(now))).exclude(voice__state__in=Voice.GONE)
     return rows.select_related("voice__thread", "voice__speaker", "matter", "comment").order_by("-pk")
 
@@ -58,7 +58,7 @@ def on_call_list(viewer: Viewer, *, now: datetime) -> Q:
     that day, and for as long as it can be removed.
     """
     still_open = Q(matter__phase__in=[*JUDGING], round=F("matter__round"))
-    written = Evaluation.objects.filter(viewer.scope("voice.judge", "voice__place_path"), by=viewer.ref)
+    written = Evaluation.objects.filter(viewer.build_scope_filter("voice.judge", "voice__place_path"), by=viewer.ref)
     written = written.filter(still_open | Q(at__gte=midnight(local_day(now)))).exclude(voice__state__in=Voice.GONE)
     return Q(pk__in=to_ask(viewer).order_by().values("pk")) | Q(pk__in=written.values("voice"))
 
@@ -66,5 +66,7 @@ def on_call_list(viewer: Viewer, *, now: datetime) -> Q:
 def recently_listed(viewer: Viewer, number: str, *, now: datetime) -> Voice | None:
     """Return a voice if a call list loaded earlier today may show it: its matter is, or was today, evaluated."""
     judged = Q(links__matter__phase__in=[*JUDGING]) | Q(links__matter__evaluations__at__gte=midnight(local_day(now)))
-    rows = Voice.objects.filter(viewer.scope("voice.judge"), judged, links__undone_at=None, thread__number=number)
+    rows = Voice.objects.filter(
+        viewer.build_scope_filter("voice.judge"), judged, links__undone_at=None, thread__number=number
+    )
     return rows.select_related("thread", "speaker").first()

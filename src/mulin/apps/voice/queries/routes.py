@@ -53,12 +53,12 @@ def told(why: Reason | str) -> str:
     if why["by"] == FALLBACK:
         return _("分工表里没有写谁管“%(what)s”，由%(office)s兜底") % {
             "what": what,
-            "office": UNITS.title(why["office"]),
+            "office": UNITS.translate_name(why["office"]),
         }
     return _("按分工表：%(place)s的%(what)s归%(unit)s（%(source)s）") % {
-        "place": PLACES.title(why["place"]),
+        "place": PLACES.translate_name(why["place"]),
         "what": what,
-        "unit": UNITS.title(why["unit"]),
+        "unit": UNITS.translate_name(why["unit"]),
         "source": _(why["source"]),
     }
 

@@ -81,7 +81,7 @@ class Reply:
 
 def list_tickets(viewer: Viewer) -> QuerySet[Voice]:
     """Return the tickets of the places where the viewer works."""
-    rows = gate.visible(Voice.objects.filter(viewer.scope("voice.read"), ticket__gt=""), viewer, "list")
+    rows = gate.visible(Voice.objects.filter(viewer.build_scope_filter("voice.read"), ticket__gt=""), viewer, "list")
     return rows.exclude(state=Voice.State.MISTAKE).select_related(
         "thread", "words", "place", "speaker", "speaker_group"
     )
@@ -92,7 +92,9 @@ def list_unreplied(viewer: Viewer) -> QuerySet[Voice]:
     watched = VoiceLink.objects.filter(
         voice=OuterRef("pk"), undone_at=None, matter__phase__in=[*LIVE], matter__ticket_due_at__isnull=False
     )
-    rows = list_tickets(viewer).filter(viewer.scope("matter.open"), ticket_due_at__isnull=False, replied_at=None)
+    rows = list_tickets(viewer).filter(
+        viewer.build_scope_filter("matter.open"), ticket_due_at__isnull=False, replied_at=None
+    )
     return rows.filter(~Exists(watched) | Q(state=Voice.State.WITHDRAWN)).exclude(state=Voice.State.WAITING)
 
 

@@ -89,8 +89,8 @@ def _share(share: list[int]) -> str:
 def _told_to(fact: dict[str, Any]) -> str:
     name = fact["to_name"]
     if fact["step"] < clock.LEADERS:
-        return _("晚了，报给%(to)s") % {"to": NAMES.title(name)}
-    return _("晚了，报给%(to)s领导班子") % {"to": NAMES.title(name.removesuffix(clock.LEADERS_OF))}
+        return _("晚了，报给%(to)s") % {"to": NAMES.translate_name(name)}
+    return _("晚了，报给%(to)s领导班子") % {"to": NAMES.translate_name(name.removesuffix(clock.LEADERS_OF))}
 
 
 def _ticket_due(fact: dict[str, Any]) -> tuple[str, str]:
@@ -100,7 +100,7 @@ def _ticket_due(fact: dict[str, Any]) -> tuple[str, str]:
 
 
 def _to(fact: dict[str, Any]) -> dict[str, str]:
-    return {"unit": NAMES.title(fact["to_name"]), "day": _day(fact["due"])}
+    return {"unit": NAMES.translate_name(fact["to_name"]), "day": _day(fact["due"])}
 
 
 Teller = Callable[[dict[str, Any]], tuple[str, str]]
@@ -127,7 +127,7 @@ _TELL: dict[str, Teller] = {
     "speaker_corrected": lambda _fact: (_("改正了这条民声是谁说的"), ""),
     "answered": lambda fact: (_("导入以前已经答复过") if "elsewhere" in fact else _("当场作了答复"), ""),
     "passed_on": lambda fact: (
-        _("转给%(place)s接着办，编号和时限不变") % {"place": PLACES.title(fact["to_name"])},
+        _("转给%(place)s接着办，编号和时限不变") % {"place": PLACES.translate_name(fact["to_name"])},
         fact["text"],
     ),
     "ticket_noted": lambda fact: (_("登记了热线工单的信息"), ""),
@@ -187,26 +187,29 @@ _TELL: dict[str, Teller] = {
     ),
     "edited": lambda fact: (_("改写了标题和说明"), fact["title"]),
     "asked": lambda fact: (
-        _("请%(unit)s来办") % {"unit": NAMES.title(fact["to_name"])},
+        _("请%(unit)s来办") % {"unit": NAMES.translate_name(fact["to_name"])},
         "\n".join(part for part in (fact["text"], told(fact.get("why", ""))) if part),
     ),
     "handover_proposed": lambda fact: (
         _("想转给%(unit)s；对方答应以前，还由%(holder)s负责")
-        % {"unit": NAMES.title(fact["to_name"]), "holder": NAMES.title(fact["holder_name"])},
+        % {"unit": NAMES.translate_name(fact["to_name"]), "holder": NAMES.translate_name(fact["holder_name"])},
         fact["text"],
     ),
-    "handover_accepted": lambda fact: (_("%(unit)s接过来了") % {"unit": NAMES.title(fact["to_name"])}, fact["text"]),
+    "handover_accepted": lambda fact: (
+        _("%(unit)s接过来了") % {"unit": NAMES.translate_name(fact["to_name"])},
+        fact["text"],
+    ),
     "handover_refused": lambda fact: (
-        _("%(unit)s没有接，还由原来的单位办") % {"unit": NAMES.title(fact["to_name"])},
+        _("%(unit)s没有接，还由原来的单位办") % {"unit": NAMES.translate_name(fact["to_name"])},
         fact["text"],
     ),
     "accepted": lambda fact: (_("答应了，说归他们管"), fact["text"]),
     "acceptance_taken_back": lambda fact: (
-        _("撤回了刚才那一步：%(unit)s还没有答应") % {"unit": NAMES.title(fact["unit"])},
+        _("撤回了刚才那一步：%(unit)s还没有答应") % {"unit": NAMES.translate_name(fact["unit"])},
         "",
     ),
     "declined": lambda fact: (
-        _("说不归他们管，当天交到%(unit)s") % {"unit": NAMES.title(fact["back_to_name"])},
+        _("说不归他们管，当天交到%(unit)s") % {"unit": NAMES.translate_name(fact["back_to_name"])},
         fact["reason"],
     ),
     "promised": _promised,
@@ -250,7 +253,7 @@ _TELL: dict[str, Teller] = {
     ),
     "reopened": lambda fact: (
         _("没有解决，重新打开，%(level)s：%(holder)s")
-        % {"level": _LEVELS[fact["level"]](), "holder": NAMES.title(fact["holder_name"])},
+        % {"level": _LEVELS[fact["level"]](), "holder": NAMES.translate_name(fact["holder_name"])},
         _share(fact["share"]) if fact["share"][1] else "",
     ),
     "said_again": lambda fact: (_("反映人说：又出问题了"), ""),

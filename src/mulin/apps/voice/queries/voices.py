@@ -42,7 +42,7 @@ GROUND = Coalesce("spot__path", "place_path")  # where it is, else where the spe
 
 def waiting(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
     """Return the waiting voices that the viewer may read, earliest deadline first."""
-    rows = Voice.objects.filter(state=Voice.State.WAITING).filter(viewer.scope("voice.read"))
+    rows = Voice.objects.filter(state=Voice.State.WAITING).filter(viewer.build_scope_filter("voice.read"))
     rows = rows.filter(place_path__below=within) if within else rows
     shown = ("due_at", "channel", "words__text", "place__kind", "place__name", "place__name_en", "thread__number")
     return rows.select_related("thread", "words", "place").only(*shown).order_by("due_at", "pk")
@@ -71,14 +71,14 @@ def ticked(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -> QuerySet[V
 def after(voice: Voice, viewer: Viewer) -> str:
     """Return the number of the next waiting voice that the viewer may handle, or "" at the end of the list."""
     behind = Q(due_at__gt=voice.due_at) | Q(due_at=voice.due_at, pk__gt=voice.pk) if voice.due_at else Q()
-    rows = waiting(viewer).filter(viewer.scope("matter.open")).filter(behind).exclude(pk=voice.pk)
+    rows = waiting(viewer).filter(viewer.build_scope_filter("matter.open")).filter(behind).exclude(pk=voice.pk)
     return rows.values_list("thread__number", flat=True).first() or ""
 
 
 def same_words(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
     """Return the community's other waiting voices with exactly the same text."""
     rows = Voice.objects.filter(
-        viewer.scope("matter.open"),
+        viewer.build_scope_filter("matter.open"),
         state=Voice.State.WAITING,
         place_path__startswith=community_path(voice.place_path),
         words__text=voice.words.text,
@@ -284,7 +284,7 @@ def _left_without_card() -> Exists:
 
 def to_ask(viewer: Viewer) -> QuerySet[Voice]:
     """Return one voice per speaker who has yet to evaluate, with its matter's title as `about`."""
-    return _unasked().filter(viewer.scope("voice.judge"))
+    return _unasked().filter(viewer.build_scope_filter("voice.judge"))
 
 
 @cache
@@ -306,7 +306,9 @@ def _unasked() -> QuerySet[Voice]:
 
 def calls(viewer: Viewer) -> QuerySet[CallRequest]:
     """Return units' open requests to contact speakers, oldest first."""
-    rows = CallRequest.objects.filter(done_at__isnull=True).filter(viewer.scope("voice.record", "matter__place_path"))
+    rows = CallRequest.objects.filter(done_at__isnull=True).filter(
+        viewer.build_scope_filter("voice.record", "matter__place_path")
+    )
     return rows.select_related("matter__thread", "unit").order_by("asked_at")
 
 

@@ -42,7 +42,7 @@ def due(start: datetime, allowance: Allowance, calendar: Calendar = WEEKDAYS) ->
     if allowance.hours:
         return start + timedelta(hours=allowance.hours)
     if allowance.working_days:
-        return end_of(calendar.after(local_day(start), allowance.working_days))
+        return end_of(calendar.add_working_days(local_day(start), allowance.working_days))
     return end_of(local_day(start) + timedelta(days=allowance.days))
 
 
@@ -70,7 +70,7 @@ def paused(end: datetime, *, at: datetime, until: date, working: Calendar | None
     if end_of(last_day(end)) != end:
         return end + (end_of(until) - at)
     if working is not None:
-        return end_of(working.after(last_day(end), working.count(local_day(at), until)))
+        return end_of(working.add_working_days(last_day(end), working.count_working_days(local_day(at), until)))
     return end_of(last_day(end) + timedelta(days=stood(at, until)))
 
 
@@ -79,8 +79,8 @@ def resumed(unpaused: datetime, *, paused_at: datetime, at: datetime, working: C
     if end_of(last_day(unpaused)) != unpaused:
         return unpaused + (at - paused_at)
     if working is not None:
-        stood_still = working.count(local_day(paused_at), local_day(at) - timedelta(days=1))
-        return end_of(working.after(last_day(unpaused), stood_still))
+        stood_still = working.count_working_days(local_day(paused_at), local_day(at) - timedelta(days=1))
+        return end_of(working.add_working_days(last_day(unpaused), stood_still))
     return end_of(last_day(unpaused) + timedelta(days=gone(paused_at, at)))
 
 

@@ -24,7 +24,7 @@ class Door(NamedTuple):
     unit: str
     number: str
 
-    def is_at(self, path: str) -> bool:
+    def matches_path(self, path: str) -> bool:
         """Return whether this is the door at a place path, whose last parts are its building and its code.
 
         >>> Door("3", "", "201").is_at("BG/GH/3/1-201/"), Door("3", "2", "201").is_at("BG/GH/3/1-201/")
@@ -56,4 +56,4 @@ def public_doors(payload: Mapping[str, Any]) -> list[Door]:
 def told(doors: Iterable[Door], paths: Iterable[str]) -> str:
     """Return the first of the speakers' door paths that one of these door numbers matches, or ""."""
     known = list(paths)
-    return next((path for door in doors for path in known if door.is_at(path)), "")
+    return next((path for door in doors for path in known if door.matches_path(path)), "")

@@ -181,7 +181,7 @@ def _judged(state: Matter, said: Said) -> Matter:
     need(fact["voice"] in state.voices, _("只有反映过这件事的人可以评。"))
     need(fact["voice"] not in state.following, _("这条民声只跟着看，不参加评议：还没有核实过是谁说的。"))
     need(fact["voice"] not in state.judged, _("这条民声这一轮已经评过了。"))
-    need(state.speaker(fact["voice"]) not in state.counted, _("这位反映人这一轮已经评过了，一个人只评一次。"))
+    need(state.get_speaker_key(fact["voice"]) not in state.counted, _("这位反映人这一轮已经评过了，一个人只评一次。"))
     need(late or (state.window_ends and said.at < state.window_ends), _("这一轮评议已经结束。"))
     judgement = Judgement(fact["heard"], fact["solved"], fact["satisfied"])
     return replace(state, judged={**state.judged, fact["voice"]: judgement})

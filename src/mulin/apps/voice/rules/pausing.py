@@ -60,7 +60,7 @@ def _moved(state: Matter, said: Said) -> Matter:
     days = {name: as_day(day) for name, day in said.payload.get("days", {}).items()}
     pausing = said.verb == "paused"
     promises = tuple(
-        promise.moved(days[promise.id], unpaused=promise.due if pausing else None)
+        promise.with_due_date(days[promise.id], unpaused=promise.due if pausing else None)
         if promise.id in days
         else replace(promise, unpaused=None)
         for promise in state.promises

@@ -59,7 +59,7 @@ def brought_forward(state: Matter, said: Said) -> Matter:
     """Move a commitment to an earlier date, which needs no approval."""
     promise, day = _open(state, said), as_day(said.payload["due"])
     need(day < promise.due, _("这一天不比原来的早。"))
-    after = _with(state, replace(promise, wanted=None).moved(day))
+    after = _with(state, replace(promise, wanted=None).with_due_date(day))
     return replace(after, due=_clock(after, said))
 
 
@@ -85,7 +85,7 @@ def date_agreed(state: Matter, said: Said) -> Matter:
         day = promise.wanted or state.proposal
         if day is None:
             raise Refusal(_("没有待审核的延期申请。"))
-        after = _with(state, promise.moved(day))
+        after = _with(state, promise.with_due_date(day))
     else:
         after = replace(
             state,

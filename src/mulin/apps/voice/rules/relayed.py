@@ -26,7 +26,7 @@ class Relayed:
     by: str
     at: datetime
 
-    def fact(self, now: datetime) -> dict[str, dict[str, str]]:
+    def build_payload(self, now: datetime) -> dict[str, dict[str, str]]:
         """Return the entry payload for a relayed answer; refuse a time in the future."""
         if self.at > now + AHEAD:
             raise Refusal(_("单位说这话的时间不能在将来。"))

@@ -91,7 +91,7 @@ class Promise:
     wanted: date | None = None
     unpaused: date | None = None
 
-    def moved(self, day: date, *, unpaused: date | None = None) -> Promise:
+    def with_due_date(self, day: date, *, unpaused: date | None = None) -> Promise:
         """Return a copy of the commitment with another due date, remembering the original one."""
         first = self.first or self.due
         wanted = self.wanted if self.wanted and self.wanted > day else None
@@ -177,7 +177,7 @@ class Matter:
         """Return the matter's own deadline, ignoring any hotline's."""
         return self.unlimited or self.due
 
-    def speaker(self, voice: str) -> str:
+    def get_speaker_key(self, voice: str) -> str:
         """Return the number of the one voice that represents this voice's speaker."""
         return self.same.get(voice, voice)
 
@@ -187,7 +187,7 @@ class Matter:
         if not (self.same or self.gone or self.following):
             return self.voices
         out = self.gone | self.following
-        return tuple(dict.fromkeys(self.speaker(voice) for voice in self.voices if voice not in out))
+        return tuple(dict.fromkeys(self.get_speaker_key(voice) for voice in self.voices if voice not in out))
 
     @property
     def followers(self) -> int:
@@ -203,7 +203,7 @@ class Matter:
     def counted(self) -> dict[str, Judgement]:
         """Return each speaker's evaluation of this round; if two voices share a speaker, the last one counts."""
         here = {*self.speakers} if self.judged else set()
-        said = ((self.speaker(voice), judgement) for voice, judgement in self.judged.items())
+        said = ((self.get_speaker_key(voice), judgement) for voice, judgement in self.judged.items())
         return {speaker: judgement for speaker, judgement in said if speaker in here}
 
     @property

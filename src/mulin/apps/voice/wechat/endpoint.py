@@ -93,12 +93,12 @@ def receive(request: Request) -> HttpResponse:
         raise Http404
     try:
         if request.method != "POST":
-            envelope.verify(query, now)
+            envelope.verify_signature(query, now)
             return HttpResponse(query.get("echostr", ""), content_type=TEXT)
         body = request.read(LARGEST + 1)
         if len(body) > LARGEST:
             return HttpResponse(status=413)
-        fields = envelope.read(query, body, now)
+        fields = envelope.read_signed_message(query, body, now)
         with translation.override(settings.LANGUAGE_CODE):
             text = _answer(request, fields, now)
     except BadSignatureError:

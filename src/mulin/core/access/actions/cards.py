@@ -59,9 +59,9 @@ def issue_card(person: Person, *, by: Viewer, now: datetime, pin: str = "", key:
             raise ShownOnce
         for former in Card.objects.filter(person=person, revoked_at=None):
             _revoke(former, now=now)
-            acts.say("card.revoked", card=str(former.uuid))
+            acts.add_entry("card.revoked", card=str(former.uuid))
         card.save()
-        acts.say("card.issued", card=str(card.uuid))
+        acts.add_entry("card.issued", card=str(card.uuid))
     return IssuedCard(card, token, chosen)
 
 
@@ -79,7 +79,7 @@ def revoke_card(card: Card, *, by: Viewer, now: datetime) -> None:
     with acting(card.person.place_path, by=by, now=now) as acts:
         if Card.objects.filter(pk=card.pk, revoked_at=None).exists():
             _revoke(card, now=now)
-            acts.say("card.revoked", card=str(card.uuid))
+            acts.add_entry("card.revoked", card=str(card.uuid))
 
 
 def unlock_card(card: Card, *, by: Viewer, now: datetime) -> None:
@@ -88,7 +88,7 @@ def unlock_card(card: Card, *, by: Viewer, now: datetime) -> None:
     with acting(card.person.place_path, by=by, now=now) as acts:
         if Card.objects.filter(pk=card.pk, revoked_at=None, failures__gt=0).update(failures=0, locked_at=None):
             card.failures, card.locked_at = 0, None
-            acts.say("card.unlocked", card=str(card.uuid))
+            acts.add_entry("card.unlocked", card=str(card.uuid))
 
 
 def sign_in_by_card(card: Card | None, *, pin: str, now: datetime) -> Login:

@@ -42,7 +42,7 @@ def make_key(street: Place, *, name: str, scope: str, by: Viewer, now: datetime,
         if claim(key, now=now) is not None:
             raise ShownOnce
         row = ApiKey.objects.create(name=name[:80], scope=scope, token_mac=tokens.mac("api", token), made_at=now)
-        acts.say("key.made", key=str(row.uuid), scope=scope)
+        acts.add_entry("key.made", key=str(row.uuid), scope=scope)
     return MadeKey(row, token)
 
 
@@ -51,7 +51,7 @@ def revoke_key(row: ApiKey, street: Place, *, by: Viewer, now: datetime) -> None
     need(by, "access.manage", street.path)
     with acting(street.path, by=by, now=now) as acts:
         if ApiKey.objects.filter(pk=row.pk, revoked_at=None).update(revoked_at=now):
-            acts.say("key.revoked", key=str(row.uuid))
+            acts.add_entry("key.revoked", key=str(row.uuid))
 
 
 def note_use(row: ApiKey, *, address: str, now: datetime) -> None:

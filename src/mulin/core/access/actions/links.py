@@ -46,7 +46,7 @@ def make_unit_link(group: Group, *, by: Viewer, now: datetime, key: str = "") ->
         link = OneTimeLink.objects.create(
             group=group, token_mac=tokens.mac("link", token), made_at=now, expires_at=now + VALID
         )
-        acts.say("link.made", link=str(link.uuid), group=str(group.uuid))
+        acts.add_entry("link.made", link=str(link.uuid), group=str(group.uuid))
     return MadeLink(link, token)
 
 

@@ -77,7 +77,7 @@ def create_staff_login(
                 created_at=now,
             )
         )
-        acts.say("login.opened", login=str(login.uuid), kind=login.kind, place=str(place.uuid))
+        acts.add_entry("login.opened", login=str(login.uuid), kind=login.kind, place=str(place.uuid))
         settle(key, str(login.uuid))
     return login
 
@@ -110,7 +110,7 @@ def link_resident(login: Login, *, person: Person | None, by: Viewer, now: datet
             end_sessions(login)  # one of them may have been opened with the previous resident's card
         login.person, login.resident = None, person
         login.save(update_fields=["person", "resident"])
-        acts.say("login.linked", login=str(login.uuid))
+        acts.add_entry("login.linked", login=str(login.uuid))
 
 
 def create_unit_login(
@@ -125,7 +125,7 @@ def create_unit_login(
         login = _open(
             Login(username=name, display_name=display_name, kind=Login.Kind.UNIT, group=group, created_at=now)
         )
-        acts.say("login.opened", login=str(login.uuid), kind=login.kind, group=str(group.uuid))
+        acts.add_entry("login.opened", login=str(login.uuid), kind=login.kind, group=str(group.uuid))
         settle(key, str(login.uuid))
     return login
 
@@ -147,7 +147,7 @@ def disable_login(login: Login, *, by: Viewer, now: datetime) -> None:
         Login.objects.filter(pk=login.pk).update(is_active=False)
         login.is_active = False
         end_sessions(login)
-        acts.say("login.closed", login=str(login.uuid))
+        acts.add_entry("login.closed", login=str(login.uuid))
 
 
 def opened_by_mistake(login: Login, *, by: Viewer, now: datetime) -> None:
@@ -167,4 +167,4 @@ def enable_login(login: Login, *, by: Viewer, now: datetime) -> None:
     with acting(login.home, by=by, now=now) as acts:
         if Login.objects.filter(pk=login.pk, is_active=False).update(is_active=True):
             login.is_active = True
-            acts.say("login.reopened", login=str(login.uuid))
+            acts.add_entry("login.reopened", login=str(login.uuid))

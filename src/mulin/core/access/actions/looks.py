@@ -178,5 +178,5 @@ def let_go(seals: Sequence[LookSeal], *, now: datetime) -> int:
         whole = street()
         if done and whole is not None:
             with acting(whole.path, by=SYSTEM, now=now) as acts:
-                acts.say("looks.expired", **{"from": done[0], "to": done[-1], "count": gone})
+                acts.add_entry("looks.expired", **{"from": done[0], "to": done[-1], "count": gone})
     return gone

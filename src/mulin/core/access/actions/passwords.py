@@ -103,5 +103,5 @@ def give_first_password(login: Login, *, by: Viewer, now: datetime, key: str = "
         login.password, login.first_until = hashed, now + FIRST_FOR
         login.save(update_fields=["password", "first_until"])
         end_sessions(login)
-        acts.say("password.first", login=str(login.uuid))
+        acts.add_entry("password.first", login=str(login.uuid))
     return password

@@ -45,7 +45,7 @@ def grant_role(
         if RoleGrant.objects.current(start).filter(login=login, role=role, place=place).exists():
             raise BadGrant(_("这个角色已经给过了。"))
         grant = RoleGrant.objects.create(login=login, role=role, place=place, starts_on=start, ends_on=ends_on)
-        acts.say("role.granted", **grant_refs(grant))
+        acts.add_entry("role.granted", **grant_refs(grant))
         settle(key, str(grant.uuid))
     return grant
 
@@ -73,4 +73,4 @@ def end_role(grant: RoleGrant, *, by: Viewer, now: datetime) -> None:
         keep_a_steward(rows, now=now)
         if rows.update(ended_at=now):
             grant.ended_at = now
-            acts.say("role.ended", grant=str(grant.uuid))
+            acts.add_entry("role.ended", grant=str(grant.uuid))

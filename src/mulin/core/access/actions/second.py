@@ -64,4 +64,4 @@ def reset_second_factor(login: Login, *, by: Viewer, now: datetime) -> None:
     with acting(login.home, by=by, now=now) as acts:
         SecondFactor.objects.filter(user=login).delete()
         end_sessions(login)
-        acts.say("second.reset", login=str(login.uuid))
+        acts.add_entry("second.reset", login=str(login.uuid))

@@ -36,11 +36,13 @@ def waiting(by: Viewer) -> QuerySet[Login]:
 
     A unit's shared login is left out: it signs in by a link.
     """
-    hers = RoleGrant.objects.filter(by.scope("access.manage", "place__path"))
+    hers = RoleGrant.objects.filter(by.build_scope_filter("access.manage", "place__path"))
     beyond = RoleGrant.objects.filter(login=OuterRef("pk"), ended_at=None).exclude(pk__in=hers)
     rows = Login.objects.filter(NO_PASSWORD | Q(first_until__isnull=False), ~Exists(beyond), is_active=True)
     rows = rows.exclude(kind=Login.Kind.RESIDENT).exclude(username__startswith="unit-")
-    rows = rows.annotate(at=Coalesce("place__path", "group__place_path")).filter(by.scope("access.manage", "at"))
+    rows = rows.annotate(at=Coalesce("place__path", "group__place_path")).filter(
+        by.build_scope_filter("access.manage", "at")
+    )
     return rows.select_related("place", "group").order_by("at", "kind", "pk")
 
 
@@ -63,6 +65,6 @@ def give_first_passwords(
             unchanged = Login.objects.filter(pk=login.pk, password=login.password)
             login.first_until = now + FIRST_FOR
             if unchanged.update(password=hashed, first_until=login.first_until, epoch=F("epoch") + 1):
-                acts.say("password.first", login=str(login.uuid))
+                acts.add_entry("password.first", login=str(login.uuid))
                 given.append((login, first))
     return given

@@ -54,7 +54,7 @@ def stand_in(*, grant: RoleGrant, login: Login, starts_on: date, ends_on: date, 
         row = RoleGrant.objects.create(
             login=login, role=grant.role, place=grant.place, starts_on=starts_on, ends_on=ends_on, stands_for=grant
         )
-        acts.say("role.granted", **grant_refs(row))
+        acts.add_entry("role.granted", **grant_refs(row))
     return row
 
 
@@ -65,4 +65,4 @@ def back_again(*, grant: RoleGrant, by: Viewer, now: datetime) -> None:
     _need_own(grant.stands_for, by)
     with acting(grant.place.path, by=by, now=now) as acts:
         if RoleGrant.objects.filter(pk=grant.pk, ended_at=None).update(ended_at=now):
-            acts.say("role.ended", grant=str(grant.uuid))
+            acts.add_entry("role.ended", grant=str(grant.uuid))

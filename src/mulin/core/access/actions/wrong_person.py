@@ -25,7 +25,7 @@ def note_moved(*, what: str, was: Person | None, right: Person | None, path: str
     """
     refs = {"was": str(was.uuid) if was else "", "now": str(right.uuid) if right else ""}
     with acting(path, by=by, now=now) as acts:
-        acts.say("person.corrected", what=what, **refs)
+        acts.add_entry("person.corrected", what=what, **refs)
 
 
 def move_consent(*, consent: Consent, person: Person, by: Viewer, now: datetime) -> Consent:

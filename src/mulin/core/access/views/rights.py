@@ -177,7 +177,7 @@ def _list_history(row: DataRequest) -> list[TimelineItem]:
 
 def _build_record(row: DataRequest, viewer: Viewer, now: datetime) -> Record:
     def build_context() -> dict[str, Any]:
-        wrong, is_open = Wrong.of(row), row.state == State.OPEN and row.person is not None
+        wrong, is_open = Wrong.from_request(row), row.state == State.OPEN and row.person is not None
         return {
             "row": row,
             "wrong": wrong,
@@ -203,7 +203,7 @@ def _build_record(row: DataRequest, viewer: Viewer, now: datetime) -> Record:
 
 
 def _build_actions(row: DataRequest, viewer: Viewer, now: datetime) -> dict[str, Action]:
-    is_open, wrong = row.state == State.OPEN and row.person is not None, Wrong.of(row)
+    is_open, wrong = row.state == State.OPEN and row.person is not None, Wrong.from_request(row)
     by_hand = wrong is not None and wrong.field == "other"
     found = {
         "give": Action(

@@ -45,7 +45,7 @@ COMMUNITY_AND_ABOVE = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE)
 def list_managed_places(viewer: Viewer) -> QuerySet[Place]:
     """Return the street and communities whose accounts the viewer manages."""
     rows = Place.objects.filter(kind__in=COMMUNITY_AND_ABOVE)
-    return rows.filter(viewer.scope("access.manage", "path")).order_by("path")
+    return rows.filter(viewer.build_scope_filter("access.manage", "path")).order_by("path")
 
 
 def link_accounts() -> Link:
@@ -54,7 +54,7 @@ def link_accounts() -> Link:
 
 def _units(viewer: Viewer) -> QuerySet[Group]:
     rows = Group.objects.filter(answers=True, ended_on=None)
-    return rows.filter(viewer.scope("access.manage")).order_by("place_path", "name")
+    return rows.filter(viewer.build_scope_filter("access.manage")).order_by("place_path", "name")
 
 
 def _describe_roles(login: Login) -> Cell:

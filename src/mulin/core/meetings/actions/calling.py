@@ -66,7 +66,7 @@ def open_thread(
     """Create a meeting that has no date yet, with its thread and first entry."""
     if kind not in Meeting.Kind.values:
         raise Refusal(_("请选一种会。"))
-    thread = writer.open(
+    thread = writer.open_thread(
         kind="meeting",
         place_code=place.code,
         place_path=place.path,

@@ -75,9 +75,9 @@ class Door:
             self.roll = list(held.meeting.roll.filter(theirs).select_related("person").order_by("pk"))
         people |= {line.person for line in self.roll if line.person}
         names |= {one.name for one in people} | {line.name for line in self.roll}
-        self.seats = self._seats(people, offices, names) if held.state.seats else []
+        self.seats = self._load_candidate_seats(people, offices, names) if held.state.seats else []
 
-    def _seats(self, people: set[Person], offices: list[Office], names: set[str]) -> list[Attendance]:
+    def _load_candidate_seats(self, people: set[Person], offices: list[Office], names: set[str]) -> list[Attendance]:
         lines = {str(line.uuid) for line in self.roll}
         listed = [name for name, seat in self.held.state.seats.items() if seat.listed in lines]
         first = {joined_name(name)[:1] for name in names}
@@ -94,10 +94,10 @@ class Door:
         """Store the new attendance rows in one query."""
         Attendance.objects.bulk_create([row for row in self.seats if row.pk is None])
 
-    def enter(self, one: Coming, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
+    def assign_seat(self, one: Coming, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
         """Return an arriving person's seat: a new one, one left earlier, or on a replay the one already given."""
         held, office, unit, came_at = self.held, one.office, one.unit, one.at or self.held.writer.now
-        line = self._line(one)
+        line = self._find_roll_line(one)
         who = one.person or (office.person if office else None) or (line.person if line else None)
         shown = clean_name(office.holder_name if office else who.name if who else line.name if line else one.name, 120)
         sits_as = one.capacity or (line.capacity if line else _usual(office, unit))
@@ -106,11 +106,11 @@ class Door:
         if office is not None and not _held_on(office, came_at):
             raise Refusal(_("%(name)s 那天不担任这个职务。") % {"name": shown})
         line = line or eligibility.line_of(held, office, self.roll)
-        before = self._before(one, who, line, shown)
+        before = self._find_earlier_seat(one, who, line, shown)
         if again:
             return before or not_struck(next((row for row in reversed(self.seats) if row.name == shown), None))
         if before is not None:
-            return self._back(before, shown, came_at)
+            return self._readmit_attendee(before, shown, came_at)
         if not one.another:
             self._refuse_namesake(who, line, shown)
         eligibility.admit(held, who, sits_as, of_age=one.of_age or line is not None)
@@ -126,7 +126,7 @@ class Door:
             capacity=sits_as,
             came_at=came_at,
         )
-        self.move(
+        self.apply_seat_event(
             row,
             "signed_in",
             capacity=sits_as,
@@ -134,17 +134,17 @@ class Door:
             unit=str(unit.uuid) if unit else "",
             came_at=came_at.isoformat(),
             listed=str(line.uuid) if line else "",
-            with_seat=self._same_door(who),
+            with_seat=self._find_household_seat(who),
             proxy=str(proxy) if proxy else "",
         )
         self.seats.append(row)
         return row
 
-    def move(self, row: Attendance, verb: str, **fact: str) -> None:
+    def apply_seat_event(self, row: Attendance, verb: str, **fact: str) -> None:
         """Apply one event to a seat whose row may not be stored yet."""
         row.left_at = self.held.apply_entry(verb, {"seat": str(row.uuid), **fact}).seats[str(row.uuid)].left_at
 
-    def _line(self, one: Coming) -> Listed | None:
+    def _find_roll_line(self, one: Coming) -> Listed | None:
         """Find an arriving person's line on the meeting's roll of entitled people."""
         if one.listed:
             line = next((line for line in self.roll if str(line.uuid) == str(one.listed)), None)
@@ -152,9 +152,13 @@ class Door:
                 raise Refusal(_("名单上没有这一位。"))
             return line
         line = next((line for line in self.roll if one.person and line.person_id == one.person.pk), None)
-        return line if line or one.office or one.unit or one.another else self._line_by_name(one.person, one.name)
+        return (
+            line
+            if line or one.office or one.unit or one.another
+            else self._find_roll_line_by_name(one.person, one.name)
+        )
 
-    def _line_by_name(self, person: Person | None, name: str) -> Listed | None:
+    def _find_roll_line_by_name(self, person: Person | None, name: str) -> Listed | None:
         """Find the only roll line with this name, where the arrival or the line has no resident record."""
         rows = [line for line in self.roll if line.name == (person.name if person else name.strip())]
         if len(rows) != 1 or (person and rows[0].person_id):
@@ -173,11 +177,11 @@ class Door:
                 )
                 raise Namesake(said % {"name": name, "capacity": row.get_capacity_display()}, row)
 
-    def _before(self, one: Coming, who: Person | None, line: Listed | None, name: str) -> Attendance | None:
+    def _find_earlier_seat(self, one: Coming, who: Person | None, line: Listed | None, name: str) -> Attendance | None:
         """Find an arrival's earlier seat in this sitting; a person known only by name is matched by name."""
         state = self.held.state
 
-        def hers(row: Attendance) -> bool:
+        def is_same_attendee(row: Attendance) -> bool:
             if not (who or one.office or line):
                 unit = one.unit.pk if one.unit else None
                 return (row.name, row.person_id, row.office_id, row.unit_id) == (name, None, None, unit)
@@ -187,12 +191,14 @@ class Door:
                 or (line and state.seats[str(row.uuid)].listed == str(line.uuid))
             )
 
-        return next((row for row in reversed(self.seats) if hers(row) and self._in_this_sitting(row)), None)
+        return next(
+            (row for row in reversed(self.seats) if is_same_attendee(row) and self._is_in_current_sitting(row)), None
+        )
 
-    def _in_this_sitting(self, row: Attendance) -> bool:
+    def _is_in_current_sitting(self, row: Attendance) -> bool:
         return self.held.state.seats[str(row.uuid)].sitting == self.held.state.sitting
 
-    def _back(self, row: Attendance, name: str, at: datetime) -> Attendance:
+    def _readmit_attendee(self, row: Attendance, name: str, at: datetime) -> Attendance:
         if row.left_at is None:
             said = (
                 _("%(name)s 已经签到了。")
@@ -200,15 +206,15 @@ class Door:
                 else _("%(name)s 已经签到了；是另一位同名的，请在名字后面写上门牌。")
             )
             raise AlreadyThere(said % {"name": name}, row)
-        self.move(row, "came_back", at=at.isoformat())
+        self.apply_seat_event(row, "came_back", at=at.isoformat())
         return row
 
-    def _same_door(self, who: Person | None) -> str:
+    def _find_household_seat(self, who: Person | None) -> str:
         """Return the seat of the first arrival from the same flat, where each household has one vote."""
         if who is None or not self.by_household or who.place.kind != Kind.DOOR:
             return ""
         same = (row for row in self.seats if row.person and row.person.place_id == who.place_id)
-        return next((str(row.uuid) for row in same if self._in_this_sitting(row)), "")
+        return next((str(row.uuid) for row in same if self._is_in_current_sitting(row)), "")
 
 
 def _usual(office: Office | None, unit: Group | None) -> str:

@@ -105,7 +105,7 @@ def list_members(held: MeetingTransaction) -> None:
         Listed(meeting=held.meeting, person=one.person, name=one.name, capacity=capacity)
         for one in members
         if not (one.person and one.person.pk in known)
-        and not any(one.is_same(line.person_id, line.name) for line in there)
+        and not any(one.is_same_person(line.person_id, line.name) for line in there)
     ]
     if rows:
         held.apply_entry(
@@ -117,7 +117,7 @@ def list_members(held: MeetingTransaction) -> None:
 def need_dispensable(held: MeetingTransaction, line: Listed | None) -> None:
     """Refuse to strike a serving member off a meeting's roll, which would lower the quorum."""
     if line is not None and line.capacity in EX_OFFICIO:
-        serves = any(one.is_same(line.person_id, line.name) for one in _members(held)[0])
+        serves = any(one.is_same_person(line.person_id, line.name) for one in _members(held)[0])
         need(not serves, _("%(name)s 还在任，是这个会的组成人员，不能去掉。") % {"name": line.name})
 
 
@@ -149,6 +149,6 @@ def need_supervisor_in_chair(state: rules.Meeting, day: date) -> None:
     chair = Attendance.objects.filter(uuid=state.chair).first() if state.chair else None
     supervisors = serving(Kind.SUPERVISORS, state.place, day)
     need(
-        chair and any(one.is_same(chair.person_id, chair.name) for one in supervisors),
+        chair and any(one.is_same_person(chair.person_id, chair.name) for one in supervisors),
         _("民主评议要由居（村）务监督委员会的成员主持：请先给这位签到，再记下由这位主持。"),
     )

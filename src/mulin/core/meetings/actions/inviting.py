@@ -63,7 +63,7 @@ def _is_listed(person: Person, meeting: Meeting, unsaved: Sequence[Listed]) -> b
 def _new(meeting: Meeting, lines: Sequence[Entitled], by: Viewer) -> Iterator[Entitled]:
     """Yield the people who are not on the meeting's roll yet, either as residents or by a typed name."""
 
-    def meant(line: Entitled | Listed) -> Person | None:
+    def resolve_person(line: Entitled | Listed) -> Person | None:
         with suppress(Refusal):  # in doubt it stays a name
             return line.person or resident(line.name, meeting, by)
         return None
@@ -73,7 +73,7 @@ def _new(meeting: Meeting, lines: Sequence[Entitled], by: Viewer) -> Iterator[En
     typed: set[str] = set()  # names without a resident behind them
     everybody: list[Entitled | Listed] = [*meeting.roll.select_related("person"), *lines]
     for line in everybody:
-        person = meant(line)
+        person = resolve_person(line)
         key = name_key(_get_name(line.name, person))
         listed = (person in people or key in typed) if person else key in names
         names.add(key)

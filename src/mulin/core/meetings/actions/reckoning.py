@@ -15,7 +15,7 @@ def material_by(procedure: Procedure | None, starts_at: datetime) -> str:
         return ""
     day = local_day(starts_at)
     if "material_days" in procedure.working:
-        return fresh().before(day, procedure.material_days).isoformat()
+        return fresh().subtract_working_days(day, procedure.material_days).isoformat()
     return (day - timedelta(days=procedure.material_days)).isoformat()
 
 
@@ -25,7 +25,7 @@ def minutes_by(procedure: Procedure | None, ended_at: datetime) -> str:
         return ""
     day = local_day(ended_at)
     if "summary_days" in procedure.working:
-        return fresh().after(day, procedure.summary_days).isoformat()
+        return fresh().add_working_days(day, procedure.summary_days).isoformat()
     return (day + timedelta(days=procedure.summary_days)).isoformat()
 
 

@@ -68,7 +68,7 @@ def sign_in(
     )
     with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
         door = Door(held, [one])
-        row = door.enter(one, again=held.is_replay, proxy=proxy)
+        row = door.assign_seat(one, again=held.is_replay, proxy=proxy)
         door.save()
         return row
 
@@ -90,7 +90,7 @@ def _from_sheet(door: Door, one: Coming) -> Attendance | Refusal:
     found: Attendance | Refusal
     try:
         with _once(door.held, one.act) as again:
-            found = row = door.enter(one, again=again)
+            found = row = door.assign_seat(one, again=again)
     except AlreadyThere as there:
         if isinstance(there, Namesake):
             return there
@@ -102,7 +102,7 @@ def _from_sheet(door: Door, one: Coming) -> Attendance | Refusal:
             # Leaving is a second action of the same line, so it gets a token derived from the line's.
             with _once(door.held, uuid.uuid5(one.act, "went") if one.act else None) as again:
                 if not again:
-                    door.move(row, "signed_out", left_at=one.went.isoformat())
+                    door.apply_seat_event(row, "signed_out", left_at=one.went.isoformat())
         except Refusal as refusal:
             return refusal
     return found

@@ -67,7 +67,7 @@ class _Kept:
     stored: int
     last: MeetingTransaction | None = None
 
-    def hand_on(self, writer: Writer) -> MeetingTransaction | None:
+    def reuse_transition(self, writer: Writer) -> MeetingTransaction | None:
         """Return the last action's state, or None if that action is still running or the entries have changed."""
         last, self.last = self.last, None
         if last is None or last.lines[self.stored :] != _pending(writer, last.meeting):
@@ -89,10 +89,10 @@ def _kept_as(number: str) -> _Kept | None:
 
 def _lock_meeting(writer: Writer, number: str) -> MeetingTransaction:
     kept = _kept_as(number)
-    if kept is not None and (held := kept.hand_on(writer)) is not None:
+    if kept is not None and (held := kept.reuse_transition(writer)) is not None:
         return held
     meeting = locked_or_404(Meeting, "thread", "convenor", "place", thread__number=number)
-    lines = writer.lines(meeting.thread)
+    lines = writer.list_thread_entries(meeting.thread)
     state = rules.fold(lines)
     assert state is not None  # noqa: S101  the row exists only behind its first entry
     return MeetingTransaction(writer, state, meeting, lines=lines)
@@ -106,7 +106,7 @@ def token_of(act: uuid.UUID) -> str:
 def begin(writer: Writer, thread: Thread, payload: dict[str, Any]) -> rules.Meeting:
     """Check and write a meeting's first entry, before its row exists, and return the state."""
     state = rules.step(None, writer.build_entry("wanted", payload))
-    writer.entry(thread, "wanted", payload)
+    writer.add_entry(thread, "wanted", payload)
     return state
 
 

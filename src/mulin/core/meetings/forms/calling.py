@@ -39,7 +39,7 @@ class WayField(forms.ChoiceField):
     def __init__(self) -> None:
         super().__init__(label=_("会议类别"))
 
-    def offer(self, procedures: Iterable[Procedure]) -> None:
+    def set_procedure_choices(self, procedures: Iterable[Procedure]) -> None:
         """Fill the choices with the given procedures and the kinds of meeting that need none."""
         self.choices = [
             (_("按规程召开"), [(one.code, one.name) for one in procedures if not one.steps]),

@@ -48,22 +48,22 @@ def resident(line: str, meeting: Meeting, viewer: Viewer) -> Person | None:
     if UNREGISTERED in line:
         return None
 
-    def here(found: list[Person]) -> list[Person]:
+    def filter_to_meeting_place(found: list[Person]) -> list[Person]:
         return [one for one in found if one.place_path.startswith(meeting.place_path)]
 
     name, found = people.written(line, viewer)
     if not found and (short := _without_remarks(line, viewer)) != line:
         name, found = people.written(short, viewer)
-    if len(exact := here(found)) == 1:
+    if len(exact := filter_to_meeting_place(found)) == 1:
         return exact[0]
-    named = exact if exact or name == line else here(people.written(name, viewer)[1])
+    named = exact if exact or name == line else filter_to_meeting_place(people.written(name, viewer)[1])
     if len(named) == 1 and named[0].place.kind not in {Kind.DOOR, Kind.BUILDING}:  # no door is known to differ
         return named[0]
     if named:
         doors = "、".join(one.place.title for one in named[:8])
         said = _("登记的%(name)s住在 %(doors)s。请写对门牌；是另一位，请在名字后面写“不在册”。")
         raise Refusal(said % {"name": name, "doors": doors})
-    if here(people.gone(name, viewer)):
+    if filter_to_meeting_place(people.gone(name, viewer)):
         raise Refusal(_("登记上%(name)s已经不在这里住了；是另一位，请在名字后面写“不在册”。") % {"name": name})
     return None
 

@@ -54,9 +54,9 @@ def present_at(seats: Mapping[str, Seat], moment: datetime) -> tuple[str, ...]:
 
 
 def _here(seats: Mapping[str, Seat], seat: Seat, moment: datetime) -> bool:
-    if not seat.here(moment):
+    if not seat.is_present_at(moment):
         return False
-    return not seat.proxy or (seat.proxy in seats and seats[seat.proxy].here(moment))
+    return not seat.proxy or (seat.proxy in seats and seats[seat.proxy].is_present_at(moment))
 
 
 def listed(procedure: Procedure, meeting: Meeting) -> list[Listed]:

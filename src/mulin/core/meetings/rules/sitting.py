@@ -127,7 +127,7 @@ def chair_taken(state: Meeting, said: Said) -> Meeting:
     """Make an attendee who is present the chair of the meeting."""
     live(state)
     at = _written(state, said)
-    need(seat_of(state, said.payload["seat"]).here(at), _("主持的人要在场。"))
+    need(seat_of(state, said.payload["seat"]).is_present_at(at), _("主持的人要在场。"))
     return replace(state, chair=said.payload["seat"])
 
 

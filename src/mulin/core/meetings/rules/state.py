@@ -86,7 +86,7 @@ class Seat:
     listed: str = ""
     conflicts: frozenset[int] = frozenset()
 
-    def here(self, moment: datetime) -> bool:
+    def is_present_at(self, moment: datetime) -> bool:
         """Return whether the attendee had arrived, and had not left or stepped out, at a moment."""
         if moment < self.came_at or (self.left_at is not None and moment >= self.left_at):
             return False

@@ -51,7 +51,7 @@ def correct_item(request: Request, number: str, order: int) -> HttpResponse:
             return redirect("meetings:keep", number)
         raise Http404
 
-    def change(form: forms.Form) -> None:
+    def save_change(form: forms.Form) -> None:
         act = actions.strike_item if striking else actions.correct_item
         act(number=number, order=order, by=by, now=now, **form.cleaned_data)
         if state.notices:
@@ -59,11 +59,11 @@ def correct_item(request: Request, number: str, order: int) -> HttpResponse:
 
     if striking:
         note = _("原因会公开。只为这项议题邀请的人会收到不必参会的通知。")
-        action = Action(_("删除议题"), change, StrikeForm, note=note, success=_("议题已删除。"), intro=ITEM_INTRO)
+        action = Action(_("删除议题"), save_change, StrikeForm, note=note, success=_("议题已删除。"), intro=ITEM_INTRO)
     else:
         form = partial(ItemForm, procedure=bool(row.procedure), initial=vars(item))
         note = _("修改前后的内容都会留在公开台账。")
-        action = Action(_("修改议题"), change, form, note=note, button=_("保存"), intro=ITEM_INTRO)
+        action = Action(_("修改议题"), save_change, form, note=note, button=_("保存"), intro=ITEM_INTRO)
     return serve_action(request, build_subject(row, lambda: {"item": item, "striking": striking}), action)
 
 

@@ -104,7 +104,7 @@ def call_meeting(request: Request, number: str) -> HttpResponse:
     row, now = kept(request, number), timezone.now()
     state = queries.state(row)
 
-    def call(form: CallForm) -> None:
+    def save_call(form: CallForm) -> None:
         data, coming = form.cleaned_data, row.invitations.filter(answer__in=SAID_YES)
         before = coming.count()
         outdated = data["based_on"] not in ("", meeting_version(row))  # the action says so, and that comes first
@@ -129,7 +129,7 @@ def call_meeting(request: Request, number: str) -> HttpResponse:
     )
     action = Action(
         _("修改时间地点") if row.starts_at else _("安排会议"),
-        call,
+        save_call,
         lambda *sent: _build_call_form(row, state, now, *sent),
         note=_("时间、地点和通知内容会立即公开，并通知相关居民。"),
         success="",

@@ -90,7 +90,7 @@ def build_state_views(
 def list_meetings(request: Request) -> HttpResponse:
     """Show the staff list of the meetings in the viewer's places."""
     viewer = request.viewer
-    rows = queries.meetings(viewer).filter(viewer.scope("meeting.call"))
+    rows = queries.meetings(viewer).filter(viewer.build_scope_filter("meeting.call"))
     listing = Listing(
         title=TITLE,
         rows=rows,

@@ -40,7 +40,7 @@ class RollTarget:
         """Return the path of the meeting's community or sub-district."""
         return self.meeting.place_path
 
-    def _how(self) -> dict[str, Any]:
+    def _build_action_kwargs(self) -> dict[str, Any]:
         return {"number": self.meeting.thread.number, "by": self.by, "now": timezone.now()}
 
     def list_members(self) -> list[Member]:
@@ -52,7 +52,7 @@ class RollTarget:
 
     def add_party(self, party: Sequence[Person | Guest], line_key: str, options: Mapping[str, Any]) -> None:
         """Add residents to the roll in the chosen capacity, and guests without a vote: a nickname earns none."""
-        how = self._how()
+        how = self._build_action_kwargs()
         lines = [
             actions.Entitled(options["capacity"], who)
             if isinstance(who, Person)
@@ -68,7 +68,7 @@ class RollTarget:
     def remove_party(self, line_key: str) -> None:
         """Remove from the roll the people who came from one pasted line."""
         for row in self.meeting.roll.filter(line_key=line_key).order_by("pk"):
-            actions.strike_off(listed=row.uuid, **self._how())
+            actions.strike_off(listed=row.uuid, **self._build_action_kwargs())
 
 
 @page(verb="meeting.call", post=True)

@@ -62,7 +62,7 @@ class AliyunSms(FittingGateway):
         if message.retry and self._was_sent(mobile[1], message.key):
             return
         code, values = self.fill(message)
-        self._call(
+        self._call_aliyun_api(
             "SendSms",
             PhoneNumbers=mobile[1],
             SignName=self.sign,
@@ -78,7 +78,7 @@ class AliyunSms(FittingGateway):
         """
         today = timezone.localdate()
         for day in (today, today - timedelta(days=1)):
-            found = self._call(
+            found = self._call_aliyun_api(
                 "QuerySendDetails", PhoneNumber=phone, SendDate=f"{day:%Y%m%d}", PageSize="50", CurrentPage="1"
             )
             rows = found.get("SmsSendDetailDTOs", {}).get("SmsSendDetailDTO", [])
@@ -86,7 +86,7 @@ class AliyunSms(FittingGateway):
                 return True
         return False
 
-    def _call(self, action: str, **query: str) -> dict[str, Any]:
+    def _call_aliyun_api(self, action: str, **query: str) -> dict[str, Any]:
         headers = {
             "accept": "application/json",
             "content-type": "application/x-www-form-urlencoded",

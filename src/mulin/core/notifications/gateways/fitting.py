@@ -27,7 +27,7 @@ class Template:
     variables: Mapping[str, str]
     dedicated: bool = False
 
-    def has(self, *ours: str) -> bool:
+    def uses_variables(self, *ours: str) -> bool:
         """Return whether each of the given Mulin variables fills one of the template's variables."""
         return set(ours) <= set(self.variables.values())
 
@@ -45,7 +45,7 @@ def _join(*parts: str) -> str:
 
 def _spread(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
     """Yield the ways to divide a text over `news` and `note`: between sentences, or at a comma in typed text."""
-    names, text = [name for name in ("news", "note") if template.has(name)], text.removesuffix("。")
+    names, text = [name for name in ("news", "note") if template.uses_variables(name)], text.removesuffix("。")
     if not text:
         yield {}
     elif names:
@@ -61,17 +61,17 @@ def _arrange(message: Message, template: Template) -> Iterator[dict[str, str]]:
     ours = {name: _one_line(message.variables.get(name, "")) for name in CONTENT}
     typed = [name for name in ("when", "was", "place") if ours[name]]
     bodies = []
-    if ours["event"] and template.has(*(name for name in typed if name != "was")):
-        was = f"原定{ours['was']}" if ours["was"] and not template.has("was") else ""
-        if not template.has("event") and not (template.dedicated and message.form == Form.CANCELLED):
+    if ours["event"] and template.uses_variables(*(name for name in typed if name != "was")):
+        was = f"原定{ours['was']}" if ours["was"] and not template.uses_variables("was") else ""
+        if not template.uses_variables("event") and not (template.dedicated and message.form == Form.CANCELLED):
             bodies.append(_join(ours["event"], was))
-        if template.has("event") or template.dedicated:
+        if template.uses_variables("event") or template.dedicated:
             bodies.append(was)
     bodies.append(ours["news"])
     # Each way of naming the subject: what goes into `title`, and what goes before the news.
-    titles = [(ours["title"], "")] if template.has("title") or not ours["title"] else []
+    titles = [(ours["title"], "")] if template.uses_variables("title") or not ours["title"] else []
     titles += [("", f"{ours['title']}：")] if ours["title"] else []
-    if message.own_number and template.has("number"):
+    if message.own_number and template.uses_variables("number"):
         titles.append(("", ""))
     for title, heading in titles:
         for body in bodies:

@@ -112,7 +112,7 @@ class FittingGateway(TemplateGateway):
         """Send an operator's alarm, split over as many messages as needed: no worker would pass on the rest."""
         now = timezone.now()
 
-        def build(piece: str, suffix: str = "") -> Message:
+        def build_message(piece: str, suffix: str = "") -> Message:
             as_news = self.fit(of_text(to, piece, key + suffix, now))
             as_title = self.fit(
                 of_text(to, piece, key + suffix, now, Short("", Form.ALARM, title=piece.removesuffix("。")))
@@ -120,9 +120,9 @@ class FittingGateway(TemplateGateway):
             return as_title if as_title.whole and not as_news.whole else as_news
 
         text = UNSENDABLE.sub("（略）", text)
-        pieces = fitting.split(text, lambda piece: build(piece).whole) if build("无").whole else [text]
+        pieces = fitting.split(text, lambda piece: build_message(piece).whole) if build_message("无").whole else [text]
         for index, piece in enumerate(pieces):
-            self.send_template(build(piece, f"-{index}" if index else ""))
+            self.send_template(build_message(piece, f"-{index}" if index else ""))
 
 
 def ask(url: str, body: bytes | None = None, headers: Mapping[str, str] | None = None) -> dict[str, Any]:

@@ -85,14 +85,14 @@ class OfficialAccount(FittingGateway):
         }
         # The cached access token may have expired: try once more with a new one.
         for fresh in (False, True):
-            query = urlencode({"access_token": self._token(fresh=fresh)})
+            query = urlencode({"access_token": self._get_access_token(fresh=fresh)})
             code = _post(f"/cgi-bin/message/template/send?{query}", body).get("errcode")
             if code not in STALE_TOKEN:
                 break
         if code != 0:
             raise refused(code, final=code in UNREACHABLE)
 
-    def _token(self, *, fresh: bool) -> str:
+    def _get_access_token(self, *, fresh: bool) -> str:
         """Return WeChat's stable access token, which does not invalidate those of other programs on the account."""
         key = f"mulin.wechat.{self.account.id}"
         if not fresh and (known := cache.get(key)):
@@ -106,7 +106,7 @@ class OfficialAccount(FittingGateway):
     def fetch_media(self, media_id: str) -> bytes:
         """Download a WeChat message's photo or audio; raise OSError on a JSON response, which is a refusal."""
         for fresh in (False, True):
-            query = urlencode({"access_token": self._token(fresh=fresh), "media_id": media_id})
+            query = urlencode({"access_token": self._get_access_token(fresh=fresh), "media_id": media_id})
             data = download(f"{API}/cgi-bin/media/get?{query}", LARGEST_MEDIA)
             if data and not data.startswith(b"{"):
                 return data

@@ -86,12 +86,14 @@ def merge_people(
         for name, fields in CHOSEN.items():
             unknown = name != HOME and not getattr(kept, name) and getattr(gone, name)
             if name in taken or unknown:
-                work.change(hers, **{field: getattr(gone, field) for field in fields})
+                work.update_rows(hers, **{field: getattr(gone, field) for field in fields})
         if kept.birth_year == gone.birth_year and bool(kept.birth_date) != bool(gone.birth_date):
-            work.change(hers, birth_date=kept.birth_date or gone.birth_date)  # the day says more than the same year
+            work.update_rows(
+                hers, birth_date=kept.birth_date or gone.birth_date
+            )  # the day says more than the same year
         if not kept.source_key and gone.source_key:
-            work.change(hers, source_key=gone.source_key, source_list=gone.source_list)
-        work.change(Person.records.filter(pk=gone.pk), merged_into=kept)
+            work.update_rows(hers, source_key=gone.source_key, source_list=gone.source_list)
+        work.update_rows(Person.records.filter(pk=gone.pk), merged_into=kept)
         made = {"made_at": now, "made_by": by.ref, "steps": work.text(), "two_homes": two_homes}
         Merge.objects.create(other=gone, kept=kept, one_of_each=True, **made)
         kept.refresh_from_db()
@@ -100,7 +102,7 @@ def merge_people(
         search.name(kept)
         search.forget(gone)
         publish(PeopleMoved((str(kept.uuid),), now))
-        acts.say("people.merged", kept=str(kept.uuid), other=str(gone.uuid))
+        acts.add_entry("people.merged", kept=str(kept.uuid), other=str(gone.uuid))
     return kept
 
 
@@ -149,7 +151,7 @@ def take_apart(*, merge: Merge, by: Viewer, now: datetime, report: Callable[[str
             if part.parted is not None:
                 part.parted(work)
         publish(PeopleMoved((str(kept.uuid), str(gone.uuid)), now))
-        acts.say("people.parted", kept=str(kept.uuid), other=str(gone.uuid))
+        acts.add_entry("people.parted", kept=str(kept.uuid), other=str(gone.uuid))
     for sentence in dict.fromkeys(work.said):
         if report is not None:
             report(sentence)

@@ -61,7 +61,7 @@ class Wrong:
         return json.dumps({"field": self.field, "wrong": self.wrong, "right": self.right}, ensure_ascii=False)
 
     @classmethod
-    def of(cls, row: DataRequest) -> Wrong | None:
+    def from_request(cls, row: DataRequest) -> Wrong | None:
         """Return the correction a request asks for; None for other kinds, or once its text is erased."""
         if row.kind != Kind.CORRECTION or row.words is None or not row.words.text:
             return None
@@ -115,7 +115,7 @@ def ask(
             return DataRequest.objects.select_related("thread").get(uuid=earlier)
         home = community_of(person.place_path)
         due = local_day(now) + timedelta(days=ANSWER_DAYS)
-        thread = writer.open(
+        thread = writer.open_thread(
             kind=KIND,
             place_code=home.code if home else person.place_path.split("/")[0],
             place_path=community_path(person.place_path) or person.place_path,
@@ -137,7 +137,7 @@ def ask(
             due_on=due,
             recorded_by=by.ref,
         )
-        writer.entry(
+        writer.add_entry(
             thread,
             "rights.asked",
             {
@@ -166,7 +166,7 @@ def _answering(
     """Lock and yield an open data request of the given kind, and save it as answered when the block ends."""
     need_at(by, verb, request.place_path)
     with writing(by=by, now=now) as writer:
-        writer.lock(request.thread.number)
+        writer.lock_thread(request.thread.number)
         row = DataRequest.objects.select_related("thread", "words", "person__place").get(pk=request.pk)
         if row.state != State.OPEN:
             raise Refusal(_("这份申请已经答复过了。"))
@@ -176,26 +176,26 @@ def _answering(
         yield writer, row
         row.answered_at, row.answered_by = now, by.ref
         row.save()
-        writer.face(row.thread, state=row.state)
+        writer.update_thread(row.thread, state=row.state)
 
 
 def give_copy(*, request: DataRequest, by: Viewer, now: datetime) -> DataRequest:
     """Grant a request for a copy of personal data; the granting worker may print it for a limited time."""
     with _answering(request, Kind.COPY, "people.edit", by, now) as (writer, row):
         row.state = State.DONE
-        writer.entry(row.thread, "rights.given", {"proof": row.proof})
+        writer.add_entry(row.thread, "rights.given", {"proof": row.proof})
     return row
 
 
 def correct(*, request: DataRequest, by: Viewer, now: datetime) -> DataRequest:
     """Apply a requested correction through `edit_person`; one of field "other" was already made by hand."""
     with _answering(request, Kind.CORRECTION, "people.edit", by, now) as (writer, row):
-        wrong = Wrong.of(row)
+        wrong = Wrong.from_request(row)
         if wrong is None or row.person is None:
             raise Http404
         _apply(row.person, wrong, by=by, now=now)
         row.state = State.DONE
-        writer.entry(row.thread, "rights.corrected", {"field": wrong.field})
+        writer.add_entry(row.thread, "rights.corrected", {"field": wrong.field})
     return row
 
 
@@ -228,7 +228,7 @@ def refuse(*, request: DataRequest, reason: str, by: Viewer, now: datetime) -> D
     with _answering(request, "", "people.edit", by, now) as (writer, row):
         row.reason, reference = seal(why)
         row.state = State.REFUSED
-        writer.entry(row.thread, "rights.refused", {"reason": reference})
+        writer.add_entry(row.thread, "rights.refused", {"reason": reference})
     return row
 
 
@@ -253,5 +253,5 @@ def erase(*, request: DataRequest, by: Viewer, now: datetime) -> list[Forgotten]
         )
         gone = sum(each.done.gone for each in done)
         kept = sum(count for each in done for count, _why in each.done.kept)
-        writer.entry(row.thread, "rights.erased", {"gone": gone, "kept": kept})
+        writer.add_entry(row.thread, "rights.erased", {"gone": gone, "kept": kept})
     return done

@@ -85,13 +85,13 @@ class Reading:
         paths = sorted({community_path(person.place_path) for person in self.people})
         return reduce(or_, (Q(place_path__below=path) for path in paths), NOBODY)
 
-    def match_people(self, column: str = "person") -> Q:
+    def build_people_filter(self, column: str = "person") -> Q:
         """Return a `Q` on a foreign key that covers all of `people`; for large sets, their whole communities."""
         if len(self.people) <= MOST_KEYS:
             return Q((f"{column}__in", [person.pk for person in self.people]))
         return Q((f"{column}__in", Person.objects.filter(self.communities).values("pk")))
 
-    def share(self, load: Callable[[Reading], Shared]) -> Shared:
+    def load_once(self, load: Callable[[Reading], Shared]) -> Shared:
         """Run a loader once and cache its result for all facts that need it."""
         if load not in self._shared:
             self._shared[load] = load(self)

@@ -31,20 +31,22 @@ def _pick_name(names: dict[str, str], kinds: Collection[str]) -> str:
 
 
 def _load_names(*kinds: str) -> Callable[[Reading], dict[int, Value]]:
-    return lambda reading: {pk: _pick_name(names, kinds) or None for pk, names in reading.share(_load_places).items()}
+    return lambda reading: {
+        pk: _pick_name(names, kinds) or None for pk, names in reading.load_once(_load_places).items()
+    }
 
 
 def _load_addresses(reading: Reading) -> dict[int, Value]:
     """Return each person's address as compound plus door; a door's name already includes its building."""
     found: dict[int, Value] = {}
-    for pk, names in reading.share(_load_places).items():
+    for pk, names in reading.load_once(_load_places).items():
         compound, house = _pick_name(names, COMPOUNDS), _pick_name(names, (Kind.DOOR, Kind.BUILDING))
         found[pk] = (house if house.startswith(compound) else compound + house) or None
     return found
 
 
 def _load_doors(reading: Reading) -> dict[int, Value]:
-    homes = reading.share(_load_places).items()
+    homes = reading.load_once(_load_places).items()
     return {
         pk: names[Kind.DOOR].removeprefix(names.get(Kind.BUILDING, "")) or names[Kind.DOOR]
         for pk, names in homes
@@ -54,11 +56,11 @@ def _load_doors(reading: Reading) -> dict[int, Value]:
 
 def _load_grids(reading: Reading) -> dict[int, Value]:
     known = grids.GridMap()
-    return {person.pk: grid.name for person in reading.people if (grid := known.find(person.place_path))}
+    return {person.pk: grid.name for person in reading.people if (grid := known.find_grid(person.place_path))}
 
 
 def _list_places(reading: Reading) -> dict[str, tuple[str, str]]:
-    rows = Place.objects.filter(reading.viewer.scope("people.read", "path")).exclude(kind=Kind.DOOR)
+    rows = Place.objects.filter(reading.viewer.build_scope_filter("people.read", "path")).exclude(kind=Kind.DOOR)
     return {place.path: (place.kind, place.title) for place in rows.only("path", "kind", "name", "name_en")}
 
 
@@ -66,7 +68,7 @@ def _build_place_criterion(*kinds: str) -> Criterion:
     """Build a filter by place; a person registered only at an enclosing place counts as unknown."""
 
     def describe(path: str, reading: Reading) -> str:
-        kind, title = reading.share(_list_places).get(path, ("", ""))
+        kind, title = reading.load_once(_list_places).get(path, ("", ""))
         return title if kind in kinds else ""
 
     def match(path: str, _reading: Reading) -> Match:
@@ -81,7 +83,7 @@ def label_grids(reading: Reading) -> dict[str, str]:
 
 
 def _describe_grid(value: str, reading: Reading) -> str:
-    return _("未划入网格") if value == grids.NO_GRID else reading.share(label_grids).get(value, "")
+    return _("未划入网格") if value == grids.NO_GRID else reading.load_once(label_grids).get(value, "")
 
 
 def _match_grid(value: str, _reading: Reading) -> Match:

@@ -90,12 +90,12 @@ def group_households(
 
 
 def _load_heads(reading: Reading) -> dict[int, Value]:
-    rows = reading.share(_group_households)
+    rows = reading.load_once(_group_households)
     return {one.pk: row.head.name for row in rows if row.has_head for one in row.chosen}
 
 
 def _load_sizes(reading: Reading) -> dict[int, Value]:
-    rows = reading.share(_group_households)
+    rows = reading.load_once(_group_households)
     return {one.pk: len(row.members) for row in rows if row.has_door for one in row.chosen}
 
 

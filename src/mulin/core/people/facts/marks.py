@@ -40,7 +40,7 @@ DETAIL_HEADINGS = {
 
 def _load_marks(reading: Reading) -> dict[str, dict[int, Mark]]:
     """Return, by kind and person, the mark that is in force on the day, or else one that has ended."""
-    rows = gate.visible(Mark.objects.filter(reading.match_people()), reading.viewer, "list")
+    rows = gate.visible(Mark.objects.filter(reading.build_people_filter()), reading.viewer, "list")
     found = defaultdict[str, dict[int, Mark]](dict)
     begun = rows.exclude(starts_on__gt=reading.day).order_by("checked_on", "pk")
     for mark in sorted(begun, key=partial(_holds, reading)):
@@ -54,11 +54,13 @@ def _holds(reading: Reading, mark: Mark) -> bool:
 
 def _load_flags(code: str, reading: Reading) -> dict[int, Value]:
     """Return by person whether a mark is in force; one never recorded is unknown, and only an ended one is no."""
-    return {pk: _holds(reading, mark) for pk, mark in reading.share(_load_marks)[code].items()}
+    return {pk: _holds(reading, mark) for pk, mark in reading.load_once(_load_marks)[code].items()}
 
 
 def _load_details(code: str, reading: Reading) -> dict[int, Value]:
-    return {pk: mark.value or None for pk, mark in reading.share(_load_marks)[code].items() if _holds(reading, mark)}
+    return {
+        pk: mark.value or None for pk, mark in reading.load_once(_load_marks)[code].items() if _holds(reading, mark)
+    }
 
 
 def list_kinds(reading: Reading) -> dict[str, MarkKind]:
@@ -68,7 +70,7 @@ def list_kinds(reading: Reading) -> dict[str, MarkKind]:
 
 def _load_names(reading: Reading) -> dict[int, Value]:
     names = defaultdict[int, list[str]](list)
-    for code, kind in reading.share(list_kinds).items():
+    for code, kind in reading.load_once(list_kinds).items():
         for pk, holds in _load_flags(code, reading).items():
             names[pk] += [kind.name] * bool(holds)
     return {pk: "、".join(some) or None for pk, some in names.items()}
@@ -86,7 +88,7 @@ def _match_own_mark(kind: MarkKind, reading: Reading) -> Match:
 
 
 def _describe_mark(code: str, reading: Reading) -> str:
-    kind = reading.share(list_kinds).get(code)
+    kind = reading.load_once(list_kinds).get(code)
     return kind.title if kind else ""
 
 

@@ -73,14 +73,16 @@ def _build_choice_fact(
 
 def _load_phones(reading: Reading) -> dict[int, Value]:
     """Return telephone numbers by person, leaving out those who withdrew their consent to be called."""
-    consents = Consent.objects.filter(reading.match_people(), purpose=Purpose.CONTACT, subject="")
+    consents = Consent.objects.filter(reading.build_people_filter(), purpose=Purpose.CONTACT, subject="")
     rows = list(consents.values_list("person", "withdrawn_at"))
     barred = {pk for pk, withdrawn in rows if withdrawn} - {pk for pk, withdrawn in rows if not withdrawn}
     return {person.pk: person.phone for person in reading.people if person.phone and person.pk not in barred}
 
 
 def _load_numbers(reading: Reading) -> dict[int, Value]:
-    rows = IdentityNumber.objects.filter(reading.match_people(), reading.viewer.scope(SENSITIVE, "person__place_path"))
+    rows = IdentityNumber.objects.filter(
+        reading.build_people_filter(), reading.viewer.build_scope_filter(SENSITIVE, "person__place_path")
+    )
     wanted = {person.pk for person in reading.people}
     return {row.person_id: encryption.decrypt(row) for row in rows if row.person_id in wanted}
 
@@ -121,7 +123,7 @@ def _load_states(reading: Reading) -> dict[int, Value]:
 
 
 def _load_gaps(reading: Reading) -> dict[int, Value]:
-    rows = Person.objects.filter(reading.match_people("pk"))
+    rows = Person.objects.filter(reading.build_people_filter("pk"))
     flags = {f"lacks_{code}": ExpressionWrapper(gap, BooleanField()) for code, (_label, gap) in _GAPS.items()}
     labels = [str(label) for label, _gap in _GAPS.values()]
     return {

@@ -110,7 +110,7 @@ class Selection:
             query[UNCOUNTED] = "1"
         return query
 
-    def narrow(self, *conditions: Condition) -> Selection:
+    def with_conditions(self, *conditions: Condition) -> Selection:
         """Return a copy of the selection with further conditions."""
         return replace(self, conditions=tuple(dict.fromkeys((*self.conditions, *conditions))))
 
@@ -156,7 +156,7 @@ class CheckedCondition:
         """Return the condition as `Q` objects; where the viewer lacks the fact's permission, all are unknown."""
         parts = [self.criterion.match(value, reading) for value in self.criterion.join(list(self.values), reading)]
         yes, unknown = reduce(or_, (part.yes for part in parts)), reduce(or_, (part.unknown for part in parts))
-        permitted = reading.viewer.scope(self.fact.verb) if self.fact.verb else Q()
+        permitted = reading.viewer.build_scope_filter(self.fact.verb) if self.fact.verb else Q()
         return Match(yes & permitted, unknown | ~permitted) if permitted else Match(yes, unknown)
 
 
@@ -189,23 +189,23 @@ class Result:
     def _met(self) -> QuerySet[Person]:
         return self.among.filter(*(match.yes for match in self._matches))
 
-    def _log(self, rows: QuerySet[Person]) -> QuerySet[Person]:
+    def _log_sensitive_access(self, rows: QuerySet[Person]) -> QuerySet[Person]:
         viewer = self.reading.viewer
         for field, verb in {one.fact.logged_as: one.fact.verb for one in self.conditions if one.fact.sensitive}.items():
             # Being in a list filtered by a sensitive fact discloses that fact, so it counts as an access.
-            subjects = (rows.filter(viewer.scope(verb)) if verb else rows).values_list("uuid", flat=True)
+            subjects = (rows.filter(viewer.build_scope_filter(verb)) if verb else rows).values_list("uuid", flat=True)
             log_look(subjects, field=field, purpose=PURPOSE, viewer=viewer, now=self.reading.now)
         return rows
 
     @cached_property
     def people(self) -> QuerySet[Person]:
         """The people who meet every condition, unordered."""
-        return self._log(self._doubtful if self.selection.uncounted else self._met)
+        return self._log_sensitive_access(self._doubtful if self.selection.uncounted else self._met)
 
     @cached_property
     def uncounted(self) -> QuerySet[Person]:
         """The people who fail no condition but lack the data for at least one."""
-        return self.among.none() if self.selection.uncounted else self._log(self._doubtful)
+        return self.among.none() if self.selection.uncounted else self._log_sensitive_access(self._doubtful)
 
     @cached_property
     def _doubtful(self) -> QuerySet[Person]:

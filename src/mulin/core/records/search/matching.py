@@ -52,10 +52,10 @@ class Found(Func):
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # noqa: ARG002
         """Compile the match for PostgreSQL as a join with the index table."""
         key, parameters = compiler.compile(self.source_expressions[0])
-        said, asked = self._said()
+        said, asked = self._build_tsquery_sql()
         return f"({key} = {ROWS}.id - %s AND {said})", (*parameters, first(self.kind), *asked)
 
-    def _said(self) -> tuple[str, list[Any]]:
+    def _build_tsquery_sql(self) -> tuple[str, list[Any]]:
         """Return the tsquery condition: phrases where all positions are indexed, else character pairs and LIKE."""
         marks = " | ".join(f"'{one}'" for one in self.marks)
         tagged = f" & ({marks})" if marks else ""
@@ -82,7 +82,7 @@ class Gathered(Found):
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # noqa: ARG002
         """Compile the match as membership in an array of the matching keys."""
         key, parameters = compiler.compile(self.source_expressions[0])
-        said, asked = self._said()
+        said, asked = self._build_tsquery_sql()
         found = f"SELECT {ROWS}.id - %s FROM {ROWS} WHERE {said}"  # noqa: S608 - the table's own name
         return f"({key} = ANY(ARRAY({found})))", (*parameters, first(self.kind), *asked)
 

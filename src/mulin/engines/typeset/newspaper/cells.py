@@ -103,7 +103,7 @@ class Cells:
         self._plans: dict[tuple[int, int], dict[int, Plan]] = {}
         self._costs: dict[tuple[int, int], Costs] = {}
 
-    def head(self, index: int, columns: int) -> Head:
+    def get_headline(self, index: int, columns: int) -> Head:
         """Return a story's headline laid out over the given number of columns."""
         if (index, columns) not in self._heads:
             item = self.items[index]
@@ -123,7 +123,7 @@ class Cells:
             )
         return self._heads[index, columns]
 
-    def caption(self, index: int, columns: int) -> tuple[str, ...]:
+    def get_caption_lines(self, index: int, columns: int) -> tuple[str, ...]:
         """Return the lines of a photo's caption and credit over the given number of columns."""
         photo = self.items[index].story.photo
         if photo is None:
@@ -131,28 +131,28 @@ class Cells:
         words = f"{photo.caption}　{photo.credit} 摄" if photo.credit else photo.caption
         return lines(words, int(self.grid.span(columns) / SMALL), 0, self._widths)
 
-    def table(self, index: int, columns: int) -> Broken | None:
+    def get_wrapped_table(self, index: int, columns: int) -> Broken | None:
         """Return a story's table laid out over the given columns; None if it has none or the width is too small."""
         table = self.items[index].table
         return broken(table, self.grid.span(columns), self._widths) if table else None
 
-    def costs(self, index: int, columns: int) -> Costs:
+    def get_costs_by_height(self, index: int, columns: int) -> Costs:
         """Return a story's layout penalty at every height, for the given width."""
         if (index, columns) not in self._costs:
             costs = np.full(self.rows + GAP + 2, NEVER, dtype=np.int64)
-            for height, plan in self._of(index, columns).items():
+            for height, plan in self._get_plans_by_height(index, columns).items():
                 costs[height] = plan.cost
             self._costs[index, columns] = costs
         return self._costs[index, columns]
 
-    def plan(self, index: int, columns: int, height: int) -> Plan:
+    def get_cell_plan(self, index: int, columns: int, height: int) -> Plan:
         """Return a story's layout in a cell of the given width and height, which the story must fit."""
-        return self._of(index, columns)[height]
+        return self._get_plans_by_height(index, columns)[height]
 
-    def _of(self, index: int, columns: int) -> dict[int, Plan]:
+    def _get_plans_by_height(self, index: int, columns: int) -> dict[int, Plan]:
         if (index, columns) not in self._plans:
-            head = self.head(index, columns).rows
-            shapes = self._shapes(index, columns)
+            head = self.get_headline(index, columns).rows
+            shapes = self._list_photo_sizes(index, columns)
             found = {}
             for height in range(head + GAP + LEAST_TEXT, self.rows + GAP + 1):
                 body = height - GAP - head
@@ -160,19 +160,21 @@ class Cells:
                     sketch
                     for air in (0, 1)
                     for shape in shapes
-                    if (sketch := self._sketch(self.items[index], columns, body - air, air, shape))
+                    if (sketch := self._allocate_body_rows(self.items[index], columns, body - air, air, shape))
                 ]
-                poured = (self._poured(self.items[index], columns, body, sketch) for sketch in sorted(sketches))
+                poured = (
+                    self._flow_text_into_sketch(self.items[index], columns, body, sketch) for sketch in sorted(sketches)
+                )
                 if plan := next(filter(None, poured), None):
                     found[height] = plan
             self._plans[index, columns] = found
         return self._plans[index, columns]
 
-    def _shapes(self, index: int, columns: int) -> list[tuple[int, int, int]]:
+    def _list_photo_sizes(self, index: int, columns: int) -> list[tuple[int, int, int]]:
         """Return each possible size of a story's photo or table as (columns, fewest rows, most rows)."""
         if self.items[index].table:
-            tables = [(across, self.table(index, across)) for across in {max(1, columns - 1), columns}]
-            return [(across, *table.span(self.grid.pitch)) for across, table in tables if table]
+            tables = [(across, self.get_wrapped_table(index, across)) for across in {max(1, columns - 1), columns}]
+            return [(across, *table.get_row_range(self.grid.pitch)) for across, table in tables if table]
         photo = self.items[index].photo
         if photo is None:
             return [(0, 0, 0)]
@@ -181,13 +183,15 @@ class Cells:
         least_across = 2 if weight == LEAD and columns > 2 else 1  # the lead is seen from across the street
         for across in range(least_across, min(columns, 2 if weight < 8 else COLUMNS) + 1):
             high = self.grid.span(across) * photo[1] / photo[0]
-            below = len(self.caption(index, across)) * CAPTION + 9
+            below = len(self.get_caption_lines(index, across)) * CAPTION + 9
             least, most = ((high * crop + below) / self.grid.pitch for crop in CROP)
             if math.ceil(least) <= math.floor(most):
                 shapes.append((across, math.ceil(least), math.floor(most)))
         return shapes
 
-    def _sketch(self, item: Item, columns: int, body: int, air: int, shape: tuple[int, int, int]) -> Sketch | None:
+    def _allocate_body_rows(
+        self, item: Item, columns: int, body: int, air: int, shape: tuple[int, int, int]
+    ) -> Sketch | None:
         """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler."""
         across, least, most = shape
         spare = columns * body - item.lines
@@ -206,13 +210,13 @@ class Cells:
             WHITE * max(0, spare - item.headings)
             + TIGHT * max(0, item.headings - spare)
             + LOOK * air
-            + self._look(item, columns, body - filler, across)
+            + self._compute_appearance_penalty(item, columns, body - filler, across)
             + 3 * LOOK * max(0, rows - HIGH) * (across > 1 and item.story.priority < 9 and not item.table)
         )
         cost += PANEL + FILLED * filler * columns if filler else 0
         return Sketch(cost, air, across, rows, filler, spare)
 
-    def _poured(self, item: Item, columns: int, body: int, sketch: Sketch) -> Plan | None:
+    def _flow_text_into_sketch(self, item: Item, columns: int, body: int, sketch: Sketch) -> Plan | None:
         """Flow the text into balanced columns; spare lines go above headings first, then to the last columns."""
         cost, air, across, rows, filler, spare = sketch
         rooms = [body - air - filler - (rows if column >= columns - across else 0) for column in range(columns)]
@@ -223,19 +227,19 @@ class Cells:
             for tried in (level, rooms):
                 placed = pour(item.runs, tried, loose)
                 if placed is not None:
-                    white = self._white(placed, rooms)
+                    white = self._count_empty_lines(placed, rooms)
                     cost += WHITE * (white - max(0, spare - item.headings))
                     return Plan(cost, air, across, rows, filler, white, tuple(placed))
         return None
 
-    def _white(self, placed: Sequence[Placed], rooms: Sequence[int]) -> int:
+    def _count_empty_lines(self, placed: Sequence[Placed], rooms: Sequence[int]) -> int:
         """Return the number of lines left empty at the bottom of the columns."""
         feet = [0] * len(rooms)
         for column, row, run in placed:
             feet[column] = row + len(run.lines)
         return sum(rooms) - sum(feet)
 
-    def _look(self, item: Item, columns: int, body: int, across: int) -> int:
+    def _compute_appearance_penalty(self, item: Item, columns: int, body: int, across: int) -> int:
         """Return the penalty for a width that ill suits a story's priority or photo, or for extreme column lengths."""
         weight = item.story.priority
         wider = columns - wanted_columns(weight)

@@ -82,7 +82,7 @@ def fit(
         cells = Cells(grid, pieces, seams, bold, fillers=bool(small), rows=max(rows))
         search = Search(cells, Pages(cells, fillers=bool(small)), rows, places)
         search.run(random.Random(seed), node_budget)  # noqa: S311 - a search, not a secret
-        solved = [search.page(page) for page in range(pages)]
+        solved = [search.get_solved_page(page) for page in range(pages)]
         frames = [frames_of(cells, search.pages, number, page) for number, page in enumerate(solved)]
         standing = {(frame.story.key, frame.part) for page in frames for frame in page}
         # A long story whose continuation found no place is dropped whole, and the issue is fitted again.
@@ -95,7 +95,7 @@ def fit(
         broken = [(story, runs) for story, runs in broken if story.key not in torn]
     dropped += refused
     dropped += [
-        Dropped(item.story.key, _why(item.story, search.area(index)))
+        Dropped(item.story.key, _why(item.story, search.estimate_story_area(index)))
         for index, item in enumerate(pieces)
         if (item.story.key, item.part) not in standing
     ]

@@ -26,7 +26,7 @@ def frames_of(cells: Cells, pages: Pages, number: int, page: Page) -> list[Frame
         column = 0
         for width, pieces in band.columns if (order + number) % 2 == 0 else band.columns[::-1]:
             top = row
-            for piece, height in zip(pieces, pages.heights(width, pieces, band.height), strict=True):
+            for piece, height in zip(pieces, pages.split_column_height(width, pieces, band.height), strict=True):
                 frames.append(_frame(cells, piece, Box(column, top, width, height)))
                 top += height
             column += width
@@ -35,7 +35,7 @@ def frames_of(cells: Cells, pages: Pages, number: int, page: Page) -> list[Frame
 
 
 def _frame(cells: Cells, piece: int, box: Box) -> Frame:
-    plan, head = cells.plan(piece, box.columns, box.rows), cells.head(piece, box.columns)
+    plan, head = cells.get_cell_plan(piece, box.columns, box.rows), cells.get_headline(piece, box.columns)
     top = box.row + head.rows + plan.air
     beside = box.columns - plan.photo_columns
     return Frame(
@@ -45,8 +45,8 @@ def _frame(cells: Cells, piece: int, box: Box) -> Frame:
         head=head,
         air=plan.air,
         photo=Box(box.column + beside, top, plan.photo_columns, plan.photo_rows) if plan.photo_columns else None,
-        caption=cells.caption(piece, plan.photo_columns) if plan.photo_columns else (),
-        table=cells.table(piece, plan.photo_columns) if plan.photo_columns else None,
+        caption=cells.get_caption_lines(piece, plan.photo_columns) if plan.photo_columns else (),
+        table=cells.get_wrapped_table(piece, plan.photo_columns) if plan.photo_columns else None,
         text=tuple(
             (box.column + column, top + row + (plan.photo_rows if column >= beside else 0), run)
             for column, row, run in plan.text

@@ -53,16 +53,17 @@ def _with(thing: T, **changes: object) -> T:
 
 def inked(story: Story, ink: Ink) -> Story:
     """Return a copy of a story with every undrawable character replaced."""
-    plain = {name: ink.ready(flat(getattr(story, name))) for name in ("deck", "byline", "section")}
+    plain = {name: ink.make_printable(flat(getattr(story, name))) for name in ("deck", "byline", "section")}
     photo = story.photo and _with(
-        story.photo, **{name: ink.ready(flat(getattr(story.photo, name))) for name in ("alt", "caption", "credit")}
+        story.photo,
+        **{name: ink.make_printable(flat(getattr(story.photo, name))) for name in ("alt", "caption", "credit")},
     )
-    title = "\n".join(ink.ready(part) for part in paragraphs([story.title]))
-    text = [type(block)(ink.ready(block.text)) for block in story.text]
+    title = "\n".join(ink.make_printable(part) for part in paragraphs([story.title]))
+    text = [type(block)(ink.make_printable(block.text)) for block in story.text]
     table = story.table and _with(
         story.table,
-        columns=[_with(column, title=ink.ready(column.title)) for column in story.table.columns],
-        rows=[[ink.ready(flat(cell)) for cell in row] for row in story.table.rows],
+        columns=[_with(column, title=ink.make_printable(column.title)) for column in story.table.columns],
+        rows=[[ink.make_printable(flat(cell)) for cell in row] for row in story.table.rows],
     )
     return _with(story, **plain, title=title, text=text, photo=photo, table=table)
 
@@ -77,7 +78,7 @@ def texts(story: Story) -> list[str]:
 
 def inked_filler(filler: Filler, ink: Ink) -> Filler:
     """Return a copy of a filler text with every undrawable character replaced."""
-    return _with(filler, title=ink.ready(flat(filler.title)), text=ink.ready(flat(filler.text)))
+    return _with(filler, title=ink.make_printable(flat(filler.title)), text=ink.make_printable(flat(filler.text)))
 
 
 def runs_of(story: Story, measure: int, plain: Widths, bold: Widths) -> tuple[Run, ...]:

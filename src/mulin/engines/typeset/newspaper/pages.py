@@ -107,7 +107,7 @@ class Pages:
             self._strip[low : high + 1] = PANEL + COLUMNS * FILLED * np.arange(low, high + 1)
         self.nodes = 0
 
-    def _joined(self, above: Costs, below: Costs) -> Costs:
+    def _stack_costs(self, above: Costs, below: Costs) -> Costs:
         """Return, for every total height, the least cost of stacking one block above another."""
         self.nodes += 1
         heights = np.flatnonzero(below < NEVER)
@@ -116,24 +116,24 @@ class Pages:
         joined: Costs = np.minimum((above[self._shift[:, heights]] + below[heights]).min(axis=1), NEVER)
         return joined
 
-    def _column(self, width: int, pieces: tuple[int, ...]) -> Costs:
+    def _get_column_costs(self, width: int, pieces: tuple[int, ...]) -> Costs:
         if len(pieces) == 1:
-            return self._cells.costs(pieces[0], width)
+            return self._cells.get_costs_by_height(pieces[0], width)
         if (width, pieces) not in self._stacks:
-            above, below = (self._cells.costs(piece, width) for piece in pieces)
-            self._stacks[width, pieces] = self._joined(above, below)
+            above, below = (self._cells.get_costs_by_height(piece, width) for piece in pieces)
+            self._stacks[width, pieces] = self._stack_costs(above, below)
         return self._stacks[width, pieces]
 
-    def _band(self, band: tuple[int, ...]) -> tuple[Costs, tuple[Costs, ...]]:
+    def _get_band_costs(self, band: tuple[int, ...]) -> tuple[Costs, tuple[Costs, ...]]:
         if band not in self._bands:
             ways = []
             for way in arrangements(band):
-                total = np.minimum(sum(self._column(width, pieces) for width, pieces in way), NEVER)
+                total = np.minimum(sum(self._get_column_costs(width, pieces) for width, pieces in way), NEVER)
                 ways.append(total + (ALONE if len(band) == 1 else 0))
             self._bands[band] = np.minimum.reduce(ways), tuple(ways)
         return self._bands[band]
 
-    def left_out(self, piece: int) -> int:
+    def get_omission_cost(self, piece: int) -> int:
         """Return the cost of leaving a story out of the issue."""
         story = self._cells.items[piece].story
         if piece in self._whole:
@@ -143,10 +143,10 @@ class Pages:
     def solve(self, rows: int, pieces: tuple[int, ...]) -> Page:
         """Return the cheapest layout of a page with the given rows and stories (most important first)."""
         if (rows, pieces) not in self._solved:
-            self._solved[rows, pieces] = self._solve(rows + GAP, pieces)
+            self._solved[rows, pieces] = self._solve_by_subset_dp(rows + GAP, pieces)
         return self._solved[rows, pieces]
 
-    def _solve(self, size: int, pieces: tuple[int, ...]) -> Page:
+    def _solve_by_subset_dp(self, size: int, pieces: tuple[int, ...]) -> Page:
         whole = (1 << len(pieces)) - 1
         start = np.full(len(self._strip), NEVER, dtype=np.int64)
         start[0] = 0
@@ -158,20 +158,20 @@ class Pages:
             here = costs[placed]
             for after, places in steps(len(pieces))[placed]:
                 band = tuple(pieces[place] for place in places)
-                below = self._band(band)[0]
+                below = self._get_band_costs(band)[0]
                 if below.min() < NEVER:
-                    reached = self._joined(here, below)
+                    reached = self._stack_costs(here, below)
                     costs[after] = np.minimum(costs[after], reached) if after in costs else reached
                     came.setdefault(after, []).append((placed, band))
             first = steps(len(pieces))[placed][0][1][0]
-            after, reached = placed | 1 << first, np.minimum(here + self.left_out(pieces[first]), NEVER)
+            after, reached = placed | 1 << first, np.minimum(here + self.get_omission_cost(pieces[first]), NEVER)
             costs[after] = np.minimum(costs[after], reached) if after in costs else reached
             came.setdefault(after, []).append((placed, ()))
         ends = costs[whole][size::-1] + self._strip[: size + 1]
         strip = int(ends.argmin())
-        return self._traced(costs, came, pieces, (int(ends[strip]), whole, size - strip, strip))
+        return self._trace_back_page(costs, came, pieces, (int(ends[strip]), whole, size - strip, strip))
 
-    def _traced(
+    def _trace_back_page(
         self,
         costs: dict[int, Costs],
         came: dict[int, list[tuple[int, tuple[int, ...]]]],
@@ -183,9 +183,9 @@ class Pages:
         bands: list[Band] = []
         out: list[int] = []
         while placed:
-            before, band, height = self._last(costs, came, pieces, placed, row)
+            before, band, height = self._find_previous_step(costs, came, pieces, placed, row)
             if band:
-                ways = self._band(band)[1]
+                ways = self._get_band_costs(band)[1]
                 way = min(range(len(ways)), key=lambda index: int(ways[index][height]))
                 bands.append(Band(arrangements(band)[way], height))
             else:
@@ -193,7 +193,7 @@ class Pages:
             placed, row = before, row - height
         return Page(total, tuple(reversed(bands)), tuple(out), strip)
 
-    def _last(
+    def _find_previous_step(
         self,
         costs: dict[int, Costs],
         came: dict[int, list[tuple[int, tuple[int, ...]]]],
@@ -204,19 +204,19 @@ class Pages:
         for before, band in came[placed]:
             if not band:
                 gone = pieces[(placed ^ before).bit_length() - 1]
-                if costs[before][row] + self.left_out(gone) == costs[placed][row]:
+                if costs[before][row] + self.get_omission_cost(gone) == costs[placed][row]:
                     return before, band, 0
                 continue
-            sums = costs[before][row::-1] + self._band(band)[0][: row + 1]
+            sums = costs[before][row::-1] + self._get_band_costs(band)[0][: row + 1]
             height = int(sums.argmin())
             if sums[height] == costs[placed][row]:
                 return before, band, height
         raise AssertionError("a page that was reached can be walked back")
 
-    def heights(self, width: int, pieces: tuple[int, ...], height: int) -> tuple[int, ...]:
+    def split_column_height(self, width: int, pieces: tuple[int, ...], height: int) -> tuple[int, ...]:
         """Return the heights of the stories stacked in one column of a band."""
         if len(pieces) == 1:
             return (height,)
-        above, below = (self._cells.costs(piece, width) for piece in pieces)
+        above, below = (self._cells.get_costs_by_height(piece, width) for piece in pieces)
         upper = int((above[: height + 1] + below[height::-1]).argmin())
         return upper, height - upper

@@ -21,44 +21,44 @@ class Search:
 
     def __init__(self, cells: Cells, pages: Pages, rows: Sequence[int], pinned: Mapping[int, int]) -> None:
         self.cells, self.pages, self._rows, self._pinned = cells, pages, rows, pinned
-        self._rank = sorted(range(len(cells.items)), key=self._weight)
-        self._homes = self._sections()
+        self._rank = sorted(range(len(cells.items)), key=self._get_importance_sort_key)
+        self._homes = self._assign_section_pages()
         self._place = [WAITING] * len(cells.items)
         free = [row * COLUMNS for row in rows]
         for piece in sorted(self._rank, key=lambda piece: (piece not in pinned, not cells.items[piece].story.must)):
-            page = self._first_page(piece, free)
+            page = self._choose_initial_page(piece, free)
             self._place[piece] = page
             if page != WAITING:
-                free[page] -= self.area(piece)
+                free[page] -= self.estimate_story_area(piece)
 
-    def _weight(self, piece: int) -> tuple[int, bool, int]:
+    def _get_importance_sort_key(self, piece: int) -> tuple[int, bool, int]:
         story = self.cells.items[piece].story
         return -story.priority, not story.must, piece
 
-    def _sections(self) -> dict[str, int]:
+    def _assign_section_pages(self) -> dict[str, int]:
         names = dict.fromkeys(item.story.section for item in self.cells.items if item.story.section)
         inner = max(1, len(self._rows) - 1)
         return {name: (1 + order % inner) % len(self._rows) for order, name in enumerate(names)}
 
-    def area(self, piece: int) -> int:
+    def estimate_story_area(self, piece: int) -> int:
         """Return the column lines a story takes at its best size, headline and photo included."""
-        tries = [(int(costs.min()), int(costs.argmin()) * width) for width, costs in self._widths(piece)]
+        tries = [(int(costs.min()), int(costs.argmin()) * width) for width, costs in self._list_costs_by_width(piece)]
         return min(tries)[1]
 
-    def _widths(self, piece: int) -> list[tuple[int, Costs]]:
-        return [(width, self.cells.costs(piece, width)) for width in range(1, COLUMNS + 1)]
+    def _list_costs_by_width(self, piece: int) -> list[tuple[int, Costs]]:
+        return [(width, self.cells.get_costs_by_height(piece, width)) for width in range(1, COLUMNS + 1)]
 
-    def _first_page(self, piece: int, free: Sequence[int]) -> int:
+    def _choose_initial_page(self, piece: int, free: Sequence[int]) -> int:
         if piece in self._pinned:
             return self._pinned[piece]
-        area, must = self.area(piece), self.cells.items[piece].story.must
+        area, must = self.estimate_story_area(piece), self.cells.items[piece].story.must
         room = [page for page in range(len(free)) if self._place.count(page) < MOST_ON_A_PAGE]
         fitting = [page for page in room if free[page] >= area * 0.9]
         if not fitting and must and room:
             return max(room, key=lambda page: free[page])
-        return min(fitting, key=lambda page: (self._away(piece, page), -free[page]), default=WAITING)
+        return min(fitting, key=lambda page: (self._get_misplacement_cost(piece, page), -free[page]), default=WAITING)
 
-    def _away(self, piece: int, page: int) -> int:
+    def _get_misplacement_cost(self, piece: int, page: int) -> int:
         story = self.cells.items[piece].story
         if story.priority >= 9:
             return BURIED if page else 0
@@ -66,33 +66,33 @@ class Search:
             return 0 if story.priority >= 7 else AWAY
         return AWAY if self._homes.get(story.section, page) != page else 0
 
-    def page(self, number: int) -> Page:
+    def get_solved_page(self, number: int) -> Page:
         """Return the layout of one page under the current assignment of stories."""
-        return self._solved(self._place, number)
+        return self._solve_page(self._place, number)
 
-    def _solved(self, place: Sequence[int], number: int) -> Page:
+    def _solve_page(self, place: Sequence[int], number: int) -> Page:
         return self.pages.solve(self._rows[number], tuple(piece for piece in self._rank if place[piece] == number))
 
-    def _cost(self, place: Sequence[int]) -> int:
-        waiting = sum(self.pages.left_out(piece) for piece, page in enumerate(place) if page == WAITING)
-        away = sum(self._away(piece, page) for piece, page in enumerate(place) if page != WAITING)
-        return waiting + away + sum(self._solved(place, number).cost for number in range(len(self._rows)))
+    def _compute_total_cost(self, place: Sequence[int]) -> int:
+        waiting = sum(self.pages.get_omission_cost(piece) for piece, page in enumerate(place) if page == WAITING)
+        away = sum(self._get_misplacement_cost(piece, page) for piece, page in enumerate(place) if page != WAITING)
+        return waiting + away + sum(self._solve_page(place, number).cost for number in range(len(self._rows)))
 
     def run(self, chance: random.Random, budget: int) -> None:
         """Try random moves and swaps of stories between pages until the step budget is used."""
-        cost = self._cost(self._place)
+        cost = self._compute_total_cost(self._place)
         free = [piece for piece in range(len(self._place)) if piece not in self._pinned]
         while free and self.pages.nodes < budget:
             # Count every attempt, even one answered from the cache, so that the loop always ends.
             self.pages.nodes += 1
-            place = self._moved(chance, free)
+            place = self._propose_random_move(chance, free)
             if max(map(place.count, range(len(self._rows)))) > MOST_ON_A_PAGE:
                 continue
-            tried = self._cost(place)
+            tried = self._compute_total_cost(place)
             if tried < cost:
                 self._place, cost = place, tried
 
-    def _moved(self, chance: random.Random, free: Sequence[int]) -> list[int]:
+    def _propose_random_move(self, chance: random.Random, free: Sequence[int]) -> list[int]:
         place = list(self._place)
         one, other = chance.choice(free), chance.choice(free)
         if place[one] != place[other] and chance.random() < 0.7:

@@ -81,12 +81,12 @@ def marked(paper: Paper, layout: Layout, ink: Ink) -> list[list[Mark]]:
                 marks += _filler(layout.grid, box, waiting, paper.colour)
         grid = layout.grid
         if paper.imprint and not number:
-            words = [ink.ready(paper.imprint)]
+            words = [ink.make_printable(paper.imprint)]
             marks.append(
                 _text(grid.x(0), grid.y(grid.rows) + 2, grid.span(COLUMNS), words, 7.5 / grid.times, align="center")
             )
         elif paper.proof and number == len(layout.pages) - 1:
-            words = [ink.ready(paper.proof)]
+            words = [ink.make_printable(paper.proof)]
             marks.append(
                 _text(grid.x(0), grid.y(grid.rows) + 5, grid.span(COLUMNS), words, 8, align="center", colour=SOFT)
             )
@@ -101,7 +101,7 @@ def _compiler(
     grid = layout.grid
     content = {
         "fonts": book.chains,
-        "title": ink.ready(f"{paper.name} 第{paper.issue}期" if paper.numbered else paper.name),
+        "title": ink.make_printable(f"{paper.name} 第{paper.issue}期" if paper.numbered else paper.name),
         "pieces": [],
         "grid": {name: getattr(grid, name) for name in ("width", "height", "size", "pitch", "times")},
         "pages": marked(paper, layout, ink),
@@ -129,12 +129,12 @@ def _rule(x: float, y: float, width: float, height: float, colour: str) -> Mark:
 def _masthead(paper: Paper, layout: Layout, ink: Ink) -> Iterator[Mark]:
     grid = layout.grid
     left, top, width = grid.x(0), grid.y(0), grid.span(COLUMNS)
-    name = ink.ready(paper.name)
+    name = ink.make_printable(paper.name)
     inset = MARK_SIDE + 12 if paper.mark else 0
     size = min(84, int((grid.span(3) - inset) / max(4, len(name))))
     row = grid.pitch
     if paper.licence:
-        yield _text(left, top - 11, width, [ink.ready(paper.licence)], 10 / grid.times, bold=True)
+        yield _text(left, top - 11, width, [ink.make_printable(paper.licence)], 10 / grid.times, bold=True)
     if paper.mark:
         square = {"x": left, "y": top + (6.2 * row - MARK_SIDE) / 2, "w": MARK_SIDE, "h": MARK_SIDE}
         yield {"kind": "photo", "svg": paper.mark, "alt": "社区标识"} | square
@@ -157,12 +157,14 @@ def _masthead(paper: Paper, layout: Layout, ink: Ink) -> Iterator[Mark]:
     yield _text(side, top + 0.35 * row, room, [day], min(13, room / 14), bold=True)
     counted = f"第 {paper.issue} 期　本期" if paper.numbered else "共"
     line = "政务服务热线" if paper.phone == "12345" else "电话"  # stands in while the publisher has no telephone
-    facts = [f"{counted} {len(layout.pages)} 版", ink.ready(paper.publisher), f"{line} {paper.phone}"]
+    facts = [f"{counted} {len(layout.pages)} 版", ink.make_printable(paper.publisher), f"{line} {paper.phone}"]
     longest = max(sum(PLAIN[char] for char in fact) for fact in facts)
     small = min(10.5, room * EM / longest)
     yield _text(side, top + 1.6 * row, room, facts, small, colour=SOFT, leading=0.5 * 10.5 / small)
     if paper.motto:
-        yield _text(side, top + 5.2 * row, beside, [ink.ready(paper.motto)], 10.5, face="serif", colour=paper.colour)
+        yield _text(
+            side, top + 5.2 * row, beside, [ink.make_printable(paper.motto)], 10.5, face="serif", colour=paper.colour
+        )
     if paper.link:
         code = qr(paper.link)
         place = {"x": left + width - QR_SIDE, "y": top + 4, "w": QR_SIDE, "h": QR_SIDE}
@@ -191,7 +193,14 @@ def _folio(paper: Paper, layout: Layout, number: int, ink: Ink) -> Iterator[Mark
     most = max(dict.fromkeys(sections), key=sections.count, default="")
     yield _text(left, top, width / 3, [f"{number + 1} 版　{most}"], 14, bold=True, colour=paper.colour)
     yield _text(
-        left + width / 3, top + 2, width / 3, [ink.ready(paper.name)], 11, face="serif", bold=True, align="center"
+        left + width / 3,
+        top + 2,
+        width / 3,
+        [ink.make_printable(paper.name)],
+        11,
+        face="serif",
+        bold=True,
+        align="center",
     )
     yield _text(left + 2 * width / 3, top + 3, width / 3, [full_day(paper.day)], 10, align="right", colour=SOFT)
     yield _rule(left, top + 20, width, 1.5, paper.colour)
@@ -245,7 +254,7 @@ def _photo(grid: Grid, frame: Frame, box: Box) -> Iterator[Mark]:
         "y": y,
         "w": width,
         "h": height,
-        "svg": photo.cropped(width * grid.times, height * grid.times),
+        "svg": photo.crop_to_svg(width * grid.times, height * grid.times),
         "alt": photo.alt,
     }
     yield _text(x, y + height + 4, width, frame.caption, SMALL, colour=SOFT, leading=0.35)

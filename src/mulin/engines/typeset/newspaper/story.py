@@ -42,9 +42,9 @@ class Photo:
         if not all(0 <= share <= 100 for share in self.focus):
             raise BadSheet("照片的重点", "要在 0 到 100 之间")
         self.size()
-        self.cropped(20, 20)  # reads it to its end, so that a broken one is refused here and not by the press
+        self.crop_to_svg(20, 20)  # reads it to its end, so that a broken one is refused here and not by the press
 
-    def _open(self) -> Image.Image:
+    def _open_image(self) -> Image.Image:
         try:
             with warnings.catch_warnings():
                 warnings.simplefilter("ignore", Image.DecompressionBombWarning)
@@ -54,7 +54,7 @@ class Photo:
 
     def size(self) -> tuple[int, int]:
         """Return the photo's width and height in pixels, after applying its EXIF rotation."""
-        with self._open() as image:
+        with self._open_image() as image:
             width, height = image.size
             most = MOST_PIXELS.get(image.format or "", MOST_OTHERS)
             turned = image.getexif().get(0x0112, 1) >= 5
@@ -62,10 +62,10 @@ class Photo:
             raise BadSheet("照片", "太大了，请先缩小")
         return (height, width) if turned else (width, height)
 
-    def cut(self, width: int, height: int) -> bytes:
+    def crop_to_jpeg(self, width: int, height: int) -> bytes:
         """Return the photo as a JPEG of the given pixel size, cropped round its focus."""
         try:
-            with self._open() as image:
+            with self._open_image() as image:
                 image.draft("RGB", (width, height))
                 upright = ImageOps.exif_transpose(image).convert("RGB")
                 focus = (self.focus[0] / 100, self.focus[1] / 100)
@@ -76,10 +76,10 @@ class Photo:
         cut.save(file, "JPEG", quality=85)
         return file.getvalue()
 
-    def cropped(self, width: float, height: float) -> str:
+    def crop_to_svg(self, width: float, height: float) -> str:
         """Return the photo cropped to a frame measured in points, embedded in an SVG document."""
         wide, high = (round(side * PRINT_PPI / 72) for side in (width, height))
-        carried = base64.b64encode(self.cut(wide, high)).decode()
+        carried = base64.b64encode(self.crop_to_jpeg(wide, high)).decode()
         return (
             f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {wide} {high}">'
             f'<image width="{wide}" height="{high}" href="data:image/jpeg;base64,{carried}"/></svg>'

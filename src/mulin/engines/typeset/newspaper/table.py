@@ -54,7 +54,7 @@ class Broken:
         """Return the minimum height of each table row, in points."""
         return tuple(max(map(len, row)) * LINE + PADDING for row in self.rows)
 
-    def span(self, pitch: float) -> tuple[int, int]:
+    def get_row_range(self, pitch: float) -> tuple[int, int]:
         """Return the fewest and the most grid rows that the table may occupy."""
         high = sum(self.heights) + PADDING
         return math.ceil(high / pitch), math.floor(high * LOOSEST / pitch) + 1

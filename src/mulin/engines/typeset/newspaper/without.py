@@ -27,7 +27,7 @@ def without(pdf: bytes, photo: Photo) -> bytes:
     for found in PICTURE.finditer(pdf):
         length, width, height = map(int, found.groups())
         start = found.end()
-        if _same(pdf[start : start + length], photo.cut(width, height)):
+        if _same(pdf[start : start + length], photo.crop_to_jpeg(width, height)):
             # Pad the replacement to the old length, so that the PDF's byte offsets stay valid.
             parts += [pdf[end:start], _empty(width, height).ljust(length, b"\0")]
             end = start + length

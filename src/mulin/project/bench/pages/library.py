@@ -111,16 +111,16 @@ def figures(books: int, residents: int) -> Iterator[Figure]:
     free = Copy.objects.exclude(loans__state=Loan.State.OUT).select_related("item").order_by("pk")
     copies, lines = list(free[:TIMES]), []
     for reader in readers:
-        desk.ask("/desk/lend/", {"code": reader.card.number})
+        desk.send_request("/desk/lend/", {"code": reader.card.number})
         lines.append(desk.location)
 
     def get(browser: Browser, path: str) -> Callable[[], bytes]:
-        return lambda: browser.ask(path)
+        return lambda: browser.send_request(path)
 
     def scan(path: str, code: str) -> Callable[[], bytes]:
         def act() -> bytes:
             desk.cookies.pop("messages", None)  # as the page that follows would have shown them
-            return desk.ask(path, {"code": code})
+            return desk.send_request(path, {"code": code})
 
         return act
 

@@ -78,7 +78,7 @@ class Site:
     def _connect(self) -> closing[http.client.HTTPSConnection]:
         return closing(http.client.HTTPSConnection(HOST, self.port, context=self.trust, timeout=30))
 
-    def desk(self) -> float:
+    def time_desk_page(self) -> float:
         """Return the milliseconds taken to fetch the desk page on a new connection."""
         time.sleep(0.1)
         began = time.perf_counter()
@@ -90,7 +90,7 @@ class Site:
             raise BadAnswer(f"the desk: {answer.status}")
         return 1000 * (time.perf_counter() - began)
 
-    def watch(self, stop: threading.Event) -> float:
+    def stream_film(self, stop: threading.Event) -> float:
         """Download the film at a phone's pace until stopped, and return the Mbit/s achieved."""
         with self._connect() as line:
             line.request("GET", f"/films/{FILM}", headers={"Range": "bytes=0-"})
@@ -116,7 +116,7 @@ def _started(folder: Path, port: int, cookies: str) -> Site:
         time.sleep(1)
         with suppress(OSError, BadAnswer):
             site = Site(folder, port, cookies)
-            site.desk()
+            site.time_desk_page()
             return site
     raise Missing(f"Caddy and Mulin did not answer within {PATIENCE} s.")
 
@@ -146,12 +146,12 @@ def watching(rounds: int) -> Iterator[Figure]:
         stack.enter_context(_running(caddy, "run", "--config", str(folder / "Caddyfile"), **homes))
         site = _started(folder, outer, cookies)
         for _round in range(rounds):
-            alone += [site.desk() for _page in range(PAGES)]
+            alone += [site.time_desk_page() for _page in range(PAGES)]
             stop = threading.Event()
             with ThreadPoolExecutor(PHONES) as pool:
-                phones = [pool.submit(site.watch, stop) for _phone in range(PHONES)]
+                phones = [pool.submit(site.stream_film, stop) for _phone in range(PHONES)]
                 try:
-                    beside += [site.desk() for _page in range(PAGES)]
+                    beside += [site.time_desk_page() for _page in range(PAGES)]
                 finally:
                     stop.set()
             rates += [phone.result() for phone in phones]

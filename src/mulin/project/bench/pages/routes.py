@@ -115,7 +115,7 @@ def _election(office: Browser, resident: Browser) -> list[Route]:
     elections.typed(row, elections.VOTERS * 9 // 10)
     seat, typist, number = Seat.objects.get(table__election=row, role="first"), Browser(), row.thread.number
     leave_seat(seat=seat)
-    typist.ask(reverse("election:door"), {"code": code_of(seat)})
+    typist.send_request(reverse("election:door"), {"code": code_of(seat)})
     table = partial(elections.bare_table, row)
     pages = (
         ("election", resident, reverse("election:election", args=[number]), table),
@@ -136,13 +136,13 @@ def _matter_of(voice: str) -> str:
 
 
 def _page(name: str, browser: Browser, path: str, view: bare.View, most_ratio: int = ORDINARY) -> Route:
-    return Route(name, lambda: browser.ask(path), lambda: bare.ask(view, path), most_ratio)
+    return Route(name, lambda: browser.send_request(path), lambda: bare.ask(view, path), most_ratio)
 
 
 def _each(name: str, browser: Browser, url: str, numbers: list[str]) -> Route:
     ours = _turns([reverse(url, args=[number]) for number in numbers])
     views = cycle([bare.matter(number) for number in numbers])
-    return Route(name, lambda: browser.ask(next(ours)), lambda: bare.ask(next(views), "/"))
+    return Route(name, lambda: browser.send_request(next(ours)), lambda: bare.ask(next(views), "/"))
 
 
 def _intake(browser: Browser, gh: Place, day: str) -> Route:
@@ -163,7 +163,10 @@ def _intake(browser: Browser, gh: Place, day: str) -> Route:
 
     path = reverse("voice:intake")
     return Route(
-        "intake_post", lambda: browser.ask(path, line()), lambda: bare.ask(bare.save(gh), path, line()), most_ratio=None
+        "intake_post",
+        lambda: browser.send_request(path, line()),
+        lambda: bare.ask(bare.save(gh), path, line()),
+        most_ratio=None,
     )
 
 

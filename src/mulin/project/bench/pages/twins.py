@@ -153,13 +153,13 @@ class Town:
             pk, name, place, path = person
             self.neighbours.setdefault(path.split("/")[1], []).append((pk, str(name), place, path))
 
-    def number(self, like: str, day: date) -> str:
+    def issue_next_number(self, like: str, day: date) -> str:
         """Return the next reference number for the same place as `like`, in the year of `day`."""
         code = like.partition("-")[0]
         self.series[(code, day.year)] = last = self.series.get((code, day.year), 0) + 1
         return compose(code, day.year, last)
 
-    def keep(self) -> None:
+    def save_number_series(self) -> None:
         """Store the last issued reference numbers, so that later threads continue from them."""
         for (code, year), last in self.series.items():
             Series.objects.update_or_create(place_code=code, year=year, defaults={"last": last})
@@ -209,7 +209,7 @@ class Beside:
         for file in Attachment.objects.order_by("pk"):
             self.rows.setdefault(Attachment, {}).setdefault(file.thread_id, []).append(file)
 
-    def of(self, model: type[Row], key: int) -> list[Row]:
+    def list_related(self, model: type[Row], key: int) -> list[Row]:
         """Return a model's rows for one matter, or for one thread in the case of attachments."""
         return self.rows.get(model, {}).get(key, [])
 
@@ -227,8 +227,8 @@ def tell_again(one: Original, shift: timedelta, town: Town, beside: Beside, batc
         words.macs[str(row.uuid)] = mac(key, text)
     day = local_day(one.first + shift)
     for thread in one.threads:
-        words.names[thread.number] = town.number(thread.number, day)
-    for promise in beside.of(Commitment, one.matter.pk) if one.matter else ():
+        words.names[thread.number] = town.issue_next_number(thread.number, day)
+    for promise in beside.list_related(Commitment, one.matter.pk) if one.matter else ():
         words.names[str(promise.uuid)] = str(uuid.uuid4())
     threads = {}
     voices: dict[int, Voice] = {}
@@ -291,18 +291,18 @@ def _matter_again(
     where = {"place_id": opener.place_id, "place_path": opener.place_path}
     twin = again(matter, shift, thread=thread, klass_from=matter.klass_from, **where)
     batch.matters.append(twin)
-    for link in beside.of(VoiceLink, matter.pk):
+    for link in beside.list_related(VoiceLink, matter.pk):
         if link.voice_id in voices:
             first = voices.get(link.same_as_id) if link.same_as_id else None
             batch.add(again(link, shift, voice=voices[link.voice_id], matter=twin, same_as=first))
-    for promise in beside.of(Commitment, matter.pk):
+    for promise in beside.list_related(Commitment, matter.pk):
         batch.add(again(promise, shift, matter=twin, uuid=uuid.UUID(words.names[str(promise.uuid)])))
-    for judged in beside.of(Evaluation, matter.pk):
+    for judged in beside.list_related(Evaluation, matter.pk):
         said = sealed.get(str(judged.comment.uuid)) if judged.comment else None
         batch.add(again(judged, shift, matter=twin, voice=voices[judged.voice_id], comment=said))
-    for call in beside.of(CallRequest, matter.pk):
+    for call in beside.list_related(CallRequest, matter.pk):
         batch.add(again(call, shift, matter=twin))
-    for file in beside.of(Attachment, matter.thread_id):
+    for file in beside.list_related(Attachment, matter.thread_id):
         batch.add(again(file, shift, thread=thread))
 
 
@@ -325,5 +325,5 @@ def multiply(matters: int, *, others: int, seed: int) -> Iterator[int]:
             tell_again(one, -timedelta(days=days), town, beside, batch)
         batch.insert()
         yield min(start + CHUNK, len(plan))
-    town.keep()
+    town.save_number_series()
     provide_rounds(using="default")

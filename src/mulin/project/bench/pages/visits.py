@@ -67,7 +67,7 @@ class Browser:
     cookies: dict[str, str] = field(default_factory=lambda: {settings.CSRF_COOKIE_NAME: CSRF})
     location: str = ""  # where the last form led
 
-    def ask(self, path: str, form: Mapping[str, str] | None = None) -> bytes:
+    def send_request(self, path: str, form: Mapping[str, str] | None = None) -> bytes:
         """Fetch a page or submit a form, and return the response body.
 
         Raises

@@ -65,7 +65,7 @@ def growing(sizes: tuple[int, ...], options: Options) -> Iterator[Figure]:
     grown: dict[str, list[tuple[int, float]]] = {}
     for size in sizes:
         began = cpu_s()
-        for done in crowd.speak(size - Voice.objects.count()):
+        for done in crowd.add_voices(size - Voice.objects.count()):
             town.say(f"{done} 条")
         town.analyse()
         yield Figure(

@@ -66,15 +66,15 @@ class Crowd:
         self.version: ResponseClass = version_on(KLASS, local_day(now))
         self.series: dict[tuple[str, int], Series] = {}
 
-    def speak(self, count: int) -> Iterator[int]:
+    def add_voices(self, count: int) -> Iterator[int]:
         """Insert `count` more voices, yielding the number inserted so far after each chunk."""
         for start in range(0, count, CHUNK):
             size = min(CHUNK, count - start)
-            self._chunk(list(islice(self.words, size)))
+            self._insert_chunk(list(islice(self.words, size)))
             yield start + size
         provide_rounds(using="default")
 
-    def _number(self, code: str, year: int) -> str:
+    def _issue_next_number(self, code: str, year: int) -> str:
         row = self.series.get((code, year))
         if row is None:
             row, _new = Series.objects.get_or_create(place_code=code, year=year)
@@ -82,25 +82,25 @@ class Crowd:
         row.last += 1
         return compose(code, year, row.last)
 
-    def _chunk(self, texts: list[str]) -> None:
+    def _insert_chunk(self, texts: list[str]) -> None:
         rows: dict[type[Any], list[Any]] = {one: [] for one in (Thread, Sealed, SealKey, Voice, Matter, VoiceLink)}
         self.series.clear()  # others may have taken numbers meanwhile
         with writing(by=SYSTEM, now=self.now) as writer:
             for place, text in enumerate(texts):
                 at = self.now - timedelta(seconds=len(texts) - place)
-                writer.pending += self._voice(text, at, rows, opens=place % MATTERS == 0)
+                writer.pending += self._build_voice_rows(text, at, rows, opens=place % MATTERS == 0)
             for model, some in rows.items():
                 model._default_manager.bulk_create(some, batch_size=1000)  # noqa: SLF001 - public by name
             search_index.refresh(search.VOICE, [row.pk for row in rows[Voice]])
             search_index.refresh(search.MATTER, [row.pk for row in rows[Matter]])
             Series.objects.bulk_update(self.series.values(), ["last"])
 
-    def _voice(
+    def _build_voice_rows(
         self, text: str, at: datetime, rows: dict[type[Any], list[Any]], *, opens: bool
     ) -> list[tuple[Thread, Line]]:
         quarter = self.chance.choice(self.quarters)
         door, kind = self.chance.choice(quarter.doors), self.chance.choice(Kind.values)
-        number = self._number(quarter.code, local_day(at).year)
+        number = self._issue_next_number(quarter.code, local_day(at).year)
         sealed, key = Sealed(text=text), secrets.token_bytes(32)
         state = Voice.State.LINKED if opens else Voice.State.WAITING
         thread = Thread(
@@ -140,13 +140,13 @@ class Crowd:
         rows[SealKey].append(SealKey(sealed=sealed, secret=key))
         rows[Voice].append(voice)
         if opens:
-            lines.append(self._opened(voice, text, quarter))
-            matter = self._matter(voice, lines, quarter)
+            lines.append(self._build_opened_entry(voice, text, quarter))
+            matter = self._build_matter(voice, lines, quarter)
             rows[Matter].append(matter)
             rows[VoiceLink].append(VoiceLink(voice=voice, matter=matter, at=at, by=SYSTEM.ref))
         return [(thread, line) for line in lines]
 
-    def _opened(self, voice: Voice, text: str, quarter: Quarter) -> Line:
+    def _build_opened_entry(self, voice: Voice, text: str, quarter: Quarter) -> Line:
         at, version = voice.recorded_at, self.version
         payload = {
             "title": text.partition("，")[0][:60],
@@ -164,7 +164,7 @@ class Crowd:
         return Line("opened", SYSTEM.ref, "", at, payload)
 
     @staticmethod
-    def _matter(voice: Voice, lines: list[Line], quarter: Quarter) -> Matter:
+    def _build_matter(voice: Voice, lines: list[Line], quarter: Quarter) -> Matter:
         state = rules.fold(lines)
         if state is None:
             raise RuntimeError(lines)

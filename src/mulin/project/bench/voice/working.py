@@ -61,7 +61,7 @@ def suggestions(at: str, count: int) -> Iterator[Figure]:
     said = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
     texts = [(row.words.text[:READ], row.place_path) for row in said]
     now, began = timezone.now(), time.process_time()
-    keeper.take(everything(local_day(now)))
+    keeper.replace_snapshot(everything(local_day(now)))
     yield Figure(f"alike_index.cpu_s@{at}", round(time.process_time() - began, 2), "s", note="nobody waits for it")
     spent = [
         took(lambda text=text, path=path: alike(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]

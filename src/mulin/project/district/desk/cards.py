@@ -82,7 +82,7 @@ def show_offer(request: Request, uuid: UUID) -> HttpResponse:
     by = request.viewer
     offer = gate.get(Offer.objects.all(), by, "read", uuid=uuid)
 
-    def accept(form: forms.AcceptForm) -> str:
+    def accept_and_redirect(form: forms.AcceptForm) -> str:
         said = form.cleaned_data
         method = offers.accept_offer(
             offer=offer, based_on=said["revision"], place=said["place"], by=by, now=timezone.now()
@@ -92,7 +92,7 @@ def show_offer(request: Request, uuid: UUID) -> HttpResponse:
     offered = {
         "accept": Action(
             _("导入工作法"),
-            accept,
+            accept_and_redirect,
             partial(forms.AcceptForm, places=places_for(by, PUBLISH), initial={"revision": offer.revision}),
             offered=offer.state != OfferState.TAKEN,
             success=_("已导入。"),

@@ -43,12 +43,14 @@ def describe_distance(sums: dict[str, Any] | None, again: dict[str, Any] | None,
     if sums is None:
         return Cell(UNKNOWN, note=_("没有可比的数"), style="soft")
 
-    def amount(one: dict[str, Any]) -> str:
+    def format_value(one: dict[str, Any]) -> str:
         if one["median"] is not None:
             return _("%(n)s 分钟") % {"n": one["median"]}
         return format_rate(Rate(one["good"], one["n"], least=least))
 
     notes = [str(sums["n"]) if sums["median"] is not None else f"{sums['good']}/{sums['n']}"]
     notes += [silent % {"n": sums["silent"]}] if silent and sums["silent"] else []
-    notes += [_("重数后 %(n)s") % {"n": amount(again)}] if again and amount(again) != amount(sums) else []
-    return Cell(amount(sums), note=" · ".join(notes))
+    notes += (
+        [_("重数后 %(n)s") % {"n": format_value(again)}] if again and format_value(again) != format_value(sums) else []
+    )
+    return Cell(format_value(sums), note=" · ".join(notes))

@@ -90,7 +90,7 @@ def _build_trend(totals: Totals, year: Period) -> dict[str, Any]:
 def _build_distances(
     figures: Sequence[Distance], streets: Sequence[Street], least: int, now: datetime
 ) -> Iterator[dict[str, Any]]:
-    def describe(one: Distance, street: Street) -> Cell:
+    def build_street_cell(one: Distance, street: Street) -> Cell:
         sent = one.sent.get(street, {})
         return describe_distance(sent.get("kept"), sent.get("recounted"), least)
 
@@ -100,11 +100,13 @@ def _build_distances(
                 "title": name,
                 "heads": [one.definition.title for one in some],
                 "total": [
-                    describe_distance(one.add(), one.add(recounted=True), least, str(one.definition.silent))
+                    describe_distance(
+                        one.compute_total(), one.compute_total(recounted=True), least, str(one.definition.silent)
+                    )
                     for one in some
                 ],
                 "lacking": [it.title for it in streets if any(one.sent and it not in one.sent for one in some)],
-                "rows": [(it, it.is_stale(now), [describe(one, it) for one in some]) for it in streets],
+                "rows": [(it, it.is_stale(now), [build_street_cell(one, it) for one in some]) for it in streets],
             }
 
 
@@ -140,7 +142,17 @@ def _build_export(totals: Totals, period: Period) -> Iterator[list[object]]:
     }
     said = "；".join(f"{word}：{'、'.join(it.name for it in some)}" for word, some in gaps.items() if some)
     counts = list_counts(totals.counts if len(totals.lacking) < len(streets) else None)
-    yield ["合计", days, said or "齐全", "", *counts, "", "", "", *list_sums(one.add() for one, _part in columns)]
+    yield [
+        "合计",
+        days,
+        said or "齐全",
+        "",
+        *counts,
+        "",
+        "",
+        "",
+        *list_sums(one.compute_total() for one, _part in columns),
+    ]
 
 
 def _describe_reach(streets: Sequence[Street], now: datetime) -> str:
@@ -154,7 +166,7 @@ def show_overview(request: Request) -> HttpResponse:
     need_view(request.viewer)
     now, streets = timezone.now(), list(list_streets(request.viewer))
     span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
-    period, least = Period.up_to(now, span), least_on(local_day(now))
+    period, least = Period.ending_now(now, span), least_on(local_day(now))
     totals = add_figures(streets, [month.text for month in period.months], now)
     if file := saved(request, TITLE, lambda: _build_export(totals, period), discloses=NOBODY):
         return file
@@ -163,7 +175,7 @@ def show_overview(request: Request) -> HttpResponse:
     total = _build_cells(totals.counts if len(totals.lacking) < len(streets) else None, least)
     month, figures = add_distances(streets)
     alarms = gate.visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
-    year = Period.up_to(now, TREND_MONTHS)
+    year = Period.ending_now(now, TREND_MONTHS)
     categories = [
         (name or UNKNOWN, _build_cells(counts, least))
         for name, counts in sorted(totals.categories.items(), key=lambda one: (-one[1]["opened"], one[0]))

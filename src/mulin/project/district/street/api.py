@@ -97,7 +97,7 @@ def history(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
 )
 def figures(given: Mapping[str, Any], now: datetime) -> Answer:
     """Return case counts by month and category, as numerators and denominators, however small."""
-    period = Period.up_to(_read_month(given, "last", now).start, given["months"])
+    period = Period.ending_now(_read_month(given, "last", now).start, given["months"])
     return Answer(counting.count_figures(period, now))
 
 

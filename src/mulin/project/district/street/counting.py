@@ -118,7 +118,7 @@ def count_distances(wanted: date, now: datetime) -> dict[str, Any]:
     counted = [one for one in definitions.holding(month) if one.heading in DISTANCES]
     book, figures = Book(month, counted), []
     for one in counted:
-        if count := book.current(one):
+        if count := book.find_current_count(one):
             top, has_amounts = book.top.path, one.shape is Shape.MEDIAN and count.version == one.version
             again = count.again[top] if count.again and count.again[top] != count[top] else None
             figures.append(
